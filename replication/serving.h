@@ -8,7 +8,7 @@
 /*
  * The failover view: which nodes serve a network, as seen from this node.
  *
- * This is all that server/policy knows of the cluster. The nodes are sorted by id.
+ * This is all that server/dhcp/policy knows of the cluster. The nodes are sorted by id.
  */
 enum serving_family { SERVING_IPV4, SERVING_IPV6, SERVING_FAMILIES };
 

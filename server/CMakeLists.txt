@@ -1,75 +1,25 @@
-add_subdirectory(admin)
-add_subdirectory(backup)
 add_subdirectory(config)
-add_subdirectory(ctl)
-add_subdirectory(home)
-add_subdirectory(hooks)
+add_subdirectory(dhcp/exchange)
+add_subdirectory(dhcp/io)
+add_subdirectory(dhcp/leasequery)
+add_subdirectory(dhcp/policy)
+add_subdirectory(dhcp/routes)
 add_subdirectory(import)
-add_subdirectory(io)
-add_subdirectory(join)
-add_subdirectory(json)
-add_subdirectory(leasequery)
-add_subdirectory(dns)
-add_subdirectory(notify/receiver)
-add_subdirectory(notify/schedule)
-add_subdirectory(oidc)
-add_subdirectory(outbound)
-add_subdirectory(pki)
-add_subdirectory(policy)
-add_subdirectory(review)
-add_subdirectory(routes)
+add_subdirectory(manage/admin)
+add_subdirectory(manage/ctl)
+add_subdirectory(manage/review)
+add_subdirectory(services/backup)
+add_subdirectory(services/dns)
+add_subdirectory(services/home)
+add_subdirectory(services/hooks)
+add_subdirectory(services/join)
+add_subdirectory(services/json)
+add_subdirectory(services/notify/receiver)
+add_subdirectory(services/notify/schedule)
+add_subdirectory(services/oidc)
+add_subdirectory(services/outbound)
+add_subdirectory(services/pki)
 add_subdirectory(static)
-
-add_library(exchange STATIC
-  exchange/admission.c
-  exchange/backlog.c
-  exchange/client_trace.c
-  exchange/deferred.c
-  exchange/evidence.c
-  exchange/exchange.c
-  exchange/openings.c
-  exchange/lending.c
-  exchange/stays.c
-  exchange/loan_saver.c
-  exchange/reachability.c
-  exchange/names.c
-  exchange/new_clients.c
-  exchange/holds.c
-  exchange/recall.c
-  exchange/report.c
-  exchange/room.c
-  exchange/failover.c
-  exchange/v4/claims.c
-  exchange/v4/classes.c
-  exchange/v4/copies.c
-  exchange/v4/decide.c
-  exchange/v4/handle.c
-  exchange/v4/names.c
-  exchange/v4/notices.c
-  exchange/v4/pools.c
-  exchange/v4/probe.c
-  exchange/v4/propose.c
-  exchange/v4/read.c
-  exchange/v4/recall.c
-  exchange/v4/relays.c
-  exchange/v4/reply.c
-  exchange/v4/rogue.c
-  exchange/v4/roll_call.c
-  exchange/v4/turn.c
-  exchange/v6/decide.c
-  exchange/v6/handle.c
-  exchange/v6/names.c
-  exchange/v6/notices.c
-  exchange/v6/probe.c
-  exchange/v6/postpone.c
-  exchange/v6/propose.c
-  exchange/v6/read.c
-  exchange/v6/recall.c
-  exchange/v6/reply.c
-  exchange/v6/turn.c
-  exchange/waiting.c)
-target_include_directories(exchange PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(exchange PUBLIC policy store replication PRIVATE flags)
 
 add_library(service STATIC app/service.c)
 target_include_directories(service PUBLIC ${PROJECT_SOURCE_DIR})

@@ -1,7 +1,7 @@
 #include "base/platform.h"
 #include "server/app/app.h"
 #include "server/app/process.h"
-#include "server/ctl/ctl.h"
+#include "server/manage/ctl/ctl.h"
 
 /* One binary is both server and command line: `leasehold serve` calls app_serve(). */
 

@@ -8,7 +8,7 @@
 #include "proto/option/text.h"
 #include "replication/dir_file.h"
 #include "server/app/state.h"
-#include "server/policy/failover/placement.h"
+#include "server/dhcp/policy/failover/placement.h"
 #include "storage/state/lineage.h"
 
 /*

@@ -26,8 +26,8 @@
 #include "server/config/node_home.h"
 #include "server/config/node_https.h"
 #include "server/config/read_file.h"
-#include "server/exchange/report.h"
-#include "server/io/host.h"
+#include "server/dhcp/exchange/report.h"
+#include "server/dhcp/io/host.h"
 #include "storage/db/query.h"
 #include "storage/db/set_aside.h"
 

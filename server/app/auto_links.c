@@ -1,4 +1,4 @@
-#include "server/policy/failover/auto_links.h"
+#include "server/dhcp/policy/failover/auto_links.h"
 
 #include <string.h>
 

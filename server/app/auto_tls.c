@@ -4,20 +4,20 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "server/admin/http/certificate.h"
-#include "server/admin/setup/stage.h"
 #include "server/app/app.h"
 #include "server/app/state.h"
 #include "server/config/node_https.h"
 #include "server/config/values.h"
-#include "server/io/host.h"
-#include "server/join/trust_record.h"
-#include "server/pki/own_files.h"
-#include "server/pki/trust.h"
-#include "server/pki/web_files.h"
+#include "server/dhcp/io/host.h"
+#include "server/manage/admin/http/certificate.h"
+#include "server/manage/admin/setup/stage.h"
+#include "server/services/join/trust_record.h"
+#include "server/services/pki/own_files.h"
+#include "server/services/pki/trust.h"
+#include "server/services/pki/web_files.h"
 
-/* `tls: auto` in the server process: connects server/join to the mesh, and has a worker save the
- * roster, renew the certificates, and read what programs must trust. */
+/* `tls: auto` in the server process: connects server/services/join to the mesh, and has a worker
+ * save the roster, renew the certificates, and read what programs must trust. */
 
 enum {
     RENEW_MS = 60 * 60 * 1000, /* between two looks at the certificates */

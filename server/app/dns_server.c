@@ -1,7 +1,7 @@
 #include "base/ip.h"
 #include "server/app/state.h"
-#include "server/policy/failover/placement.h"
-#include "server/routes/named_prefixes.h"
+#include "server/dhcp/policy/failover/placement.h"
+#include "server/dhcp/routes/named_prefixes.h"
 
 /* Sets up the authoritative DNS server: its listening addresses, and those of the other nodes. */
 

@@ -1,4 +1,4 @@
-#include "server/policy/monitor/evidence.h"
+#include "server/dhcp/policy/monitor/evidence.h"
 
 #include "server/app/state.h"
 #include "storage/settings/network6.h"

@@ -1,7 +1,7 @@
 #include "server/app/state.h"
-#include "server/routes/named_prefixes.h"
+#include "server/dhcp/routes/named_prefixes.h"
 
-/* Connects the packet path (server/exchange) to the sockets and the Raft log. */
+/* Connects the packet path (server/dhcp/exchange) to the sockets and the Raft log. */
 
 static void reply(
     void *data, const struct arrival *arrival, const struct route *route, struct bytes bytes)

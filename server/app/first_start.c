@@ -12,8 +12,6 @@
 #include "base/log.h"
 #include "base/monotonic.h"
 #include "base/platform.h"
-#include "server/admin/setup/stage.h"
-#include "server/admin/setup/waiting.h"
 #include "server/app/app.h"
 #include "server/app/installation.h"
 #include "server/app/notify.h"
@@ -21,9 +19,11 @@
 #include "server/app/process.h"
 #include "server/config/node_home.h"
 #include "server/config/node_https.h"
-#include "server/home/former_files.h"
-#include "server/io/host.h"
-#include "server/pki/own_files.h"
+#include "server/dhcp/io/host.h"
+#include "server/manage/admin/setup/stage.h"
+#include "server/manage/admin/setup/waiting.h"
+#include "server/services/home/former_files.h"
+#include "server/services/pki/own_files.h"
 
 enum {
     POLL_MS = 250,

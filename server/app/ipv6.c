@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "server/app/state.h"
-#include "server/policy/failover/placement.h"
+#include "server/dhcp/policy/failover/placement.h"
 #include "storage/settings/network6.h"
 
 /*

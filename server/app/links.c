@@ -5,7 +5,7 @@
 #include "base/err.h"
 #include "base/event.h"
 #include "server/app/state.h"
-#include "server/policy/failover/placement.h"
+#include "server/dhcp/policy/failover/placement.h"
 
 /*
  * Checks whether the interfaces are in the networks that node.yaml assigns to them.

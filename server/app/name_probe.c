@@ -1,8 +1,9 @@
 #include "server/app/state.h"
-#include "server/policy/v6/handover6.h"
+#include "server/dhcp/policy/v6/handover6.h"
 #include "storage/store6.h"
 
-/* Probes whether the host that has a DNS name is still present, for server/dns/name_transfer. */
+/* Probes whether the host that has a DNS name is still present, for
+ * server/services/dns/name_transfer. */
 
 static bool is_leader(void *data)
 {

@@ -1,7 +1,7 @@
 #include <net/if.h>
 
 #include "server/app/state.h"
-#include "server/policy/failover/placement.h"
+#include "server/dhcp/policy/failover/placement.h"
 
 /* Publishes two kinds of findings about this host's interfaces: one that could serve a network
  * without any link, and one whose address is itself from DHCP and may be lost. */

@@ -10,7 +10,7 @@
 #include "server/app/state.h"
 #include "server/config/node_home.h"
 #include "server/config/values.h"
-#include "server/io/host.h"
+#include "server/dhcp/io/host.h"
 
 /*
  * Lets a node from the set-up follow its host to another address.

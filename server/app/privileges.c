@@ -11,7 +11,7 @@
 #include "base/capabilities.h"
 #include "base/log.h"
 #include "server/config/node_home.h"
-#include "server/io/port_holder.h"
+#include "server/dhcp/io/port_holder.h"
 
 /* The capabilities that a node keeps (docs/guides/SECURITY.md). */
 

@@ -2,13 +2,13 @@
 
 #include "base/log.h"
 #include "server/app/state.h"
-#include "server/io/nd.h"
-#include "server/leasequery/isolation.h"
-#include "server/leasequery/leasequery.h"
-#include "server/leasequery/scan4.h"
-#include "server/routes/advertisements.h"
-#include "server/routes/named_prefixes.h"
-#include "server/routes/routes.h"
+#include "server/dhcp/io/nd.h"
+#include "server/dhcp/leasequery/isolation.h"
+#include "server/dhcp/leasequery/leasequery.h"
+#include "server/dhcp/leasequery/scan4.h"
+#include "server/dhcp/routes/advertisements.h"
+#include "server/dhcp/routes/named_prefixes.h"
+#include "server/dhcp/routes/routes.h"
 #include "storage/settings/network6.h"
 
 /* Sets up the services for routers and relays: kernel routes for prefix delegation,

@@ -4,13 +4,13 @@
 #include "base/bytes.h"
 #include "base/event.h"
 #include "base/ip.h"
-#include "server/policy/probe_ops.h"
+#include "server/dhcp/policy/probe_ops.h"
 
 /*
  * The service address (virtual IP) of one network and family on one interface of this node.
  *
  * Adds, refreshes, announces and removes the address as requested, and raises the events.
- * server/policy/failover/holder decides which node holds it; struct service_ops configures the
+ * server/dhcp/policy/failover/holder decides which node holds it; struct service_ops configures the
  * interface.
  *
  * A rival is a holder that this node knows only through other nodes. What has cut the two off from

@@ -3,7 +3,7 @@
 
 #include "base/log.h"
 #include "server/app/state.h"
-#include "server/policy/failover/holder.h"
+#include "server/dhcp/policy/failover/holder.h"
 #include "storage/store6.h"
 
 /* Failover of the service addresses (virtual IPs): connects service.h to the interfaces and to the

@@ -8,11 +8,11 @@
 #include "base/event.h"
 #include "base/log.h"
 #include "replication/dir_switch.h"
-#include "server/admin/drift/edited.h"
-#include "server/admin/setup/stage.h"
 #include "server/app/state.h"
 #include "server/config/node_home.h"
 #include "server/config/read_file.h"
+#include "server/manage/admin/drift/edited.h"
+#include "server/manage/admin/setup/stage.h"
 
 /* Applies network.yaml to a new cluster, and reports changes of settings and feature level. */
 

@@ -50,7 +50,8 @@ bool node_link_is_vacant(const struct node_link *link);
 struct node_tls {
     struct bytes ca, certificate, key;
     struct bytes crl; /* empty: nothing is revoked */
-    bool is_auto; /* `tls: auto`: no paths; the node keeps the files of server/pki/own_files.h */
+    bool
+        is_auto; /* `tls: auto`: no paths; the node keeps the files of server/services/pki/own_files.h */
 };
 
 enum { HTTPS_PROXIES_MAX = 8 };

@@ -14,8 +14,8 @@
 #include "server/config/settings_locate.h"
 #include "server/config/settings_options.h"
 #include "server/config/subnet_notes.h"
-#include "server/policy/classify.h"
-#include "server/policy/v4/choose.h"
+#include "server/dhcp/policy/classify.h"
+#include "server/dhcp/policy/v4/choose.h"
 #include "storage/settings/problem_list.h"
 
 enum { NAMES_MAX = 140, DATAGRAM_MAX = 600 };

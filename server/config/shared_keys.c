@@ -24,7 +24,7 @@ WALK_READER(shared_read_secret)
     }
 }
 
-/* The result begins with PEM_BEGIN, by which server/outbound/ tells it from a path. */
+/* The result begins with PEM_BEGIN, by which server/services/outbound/ tells it from a path. */
 static WALK_READER(read_ca)
 {
     const char *text = walk_text(w, value, "a certificate");

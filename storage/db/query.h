@@ -8,8 +8,8 @@
  * Read-only SQL queries of the API and of operators.
  *
  * An SQLite authorizer allows only SELECT. Run time, rows and memory are limited. Temporary files
- * are disabled, because they could fill the disk that holds the leases. server/admin calls this on
- * a worker thread, never on the event loop.
+ * are disabled, because they could fill the disk that holds the leases. server/manage/admin calls
+ * this on a worker thread, never on the event loop.
  */
 enum { QUERY_MEMORY_MAX = 64 * 1024 * 1024 }; /* counting a million leases by node takes 45 MB */
 

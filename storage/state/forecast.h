@@ -11,8 +11,8 @@
  *
  * Reads the database of a running node over its own connection, on any thread except the event
  * loop's. Each IPv4 client is evaluated by the code that answers clients
- * (server/policy/v4/impact.h). A lease does not store every option of its client, so clients whose
- * classes cannot be determined are counted separately. A client that was matched only by MAC
+ * (server/dhcp/policy/v4/impact.h). A lease does not store every option of its client, so clients
+ * whose classes cannot be determined are counted separately. A client that was matched only by MAC
  * address (`match-client-id: no`) is treated as sending no client identifier.
  */
 enum forecast_fate {

@@ -5,11 +5,11 @@
 #include "base/check.h"
 #include "fuzz.h"
 #include "proto/command.h"
-#include "server/admin/http/http.h"
-#include "server/admin/leases/import_read.h"
-#include "server/admin/leases/lease_filter.h"
-#include "server/admin/reservations/reservation_task.h"
 #include "server/config/reservation_text.h"
+#include "server/manage/admin/http/http.h"
+#include "server/manage/admin/leases/import_read.h"
+#include "server/manage/admin/leases/lease_filter.h"
+#include "server/manage/admin/reservations/reservation_task.h"
 
 /* Fuzzes the parsers of the HTTP API. The first byte selects one: path, lease filter, import body,
  * reservation or token file. Whatever they accept must be within its limits. */

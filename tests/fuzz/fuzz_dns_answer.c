@@ -3,7 +3,7 @@
 #include "base/check.h"
 #include "base/printable.h"
 #include "fuzz.h"
-#include "server/dns/update/ddns_target.h"
+#include "server/services/dns/update/ddns_target.h"
 
 /* Fuzzes the parser of DDNS responses, genuine or spoofed. The first octet selects the request, and
  * whether it had a TSIG. If its highest bit is set, the input is a key file instead. */

@@ -4,8 +4,8 @@
 
 #include "base/check.h"
 #include "fuzz.h"
-#include "server/dns/answer/query.h"
-#include "server/dns/answer/rate_limit.h"
+#include "server/services/dns/answer/query.h"
+#include "server/services/dns/answer/rate_limit.h"
 #include "support/dns_case.h"
 
 /* Fuzzes the DNS server with a query, answered as for UDP and for TCP. ldns must parse each

@@ -9,10 +9,10 @@
 
 #include "base/check.h"
 #include "fuzz.h"
-#include "server/admin/http/http.h"
-#include "server/admin/leases/cache.h"
-#include "server/admin/status/pool_rows.h"
-#include "server/oidc/oidc.h"
+#include "server/manage/admin/http/http.h"
+#include "server/manage/admin/leases/cache.h"
+#include "server/manage/admin/status/pool_rows.h"
+#include "server/services/oidc/oidc.h"
 #include "support/one_node.h"
 
 /*

@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "base/printable.h"
 #include "fuzz.h"
-#include "server/oidc/id_token.h"
+#include "server/services/oidc/id_token.h"
 
 /* Fuzzes the validation of ID tokens. The first line of the input is the token, and the rest is the
  * provider's JWK Set. */

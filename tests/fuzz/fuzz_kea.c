@@ -8,9 +8,9 @@
 
 #include "base/check.h"
 #include "fuzz.h"
-#include "server/admin/http/http.h"
-#include "server/admin/leases/cache.h"
 #include "server/config/settings_file.h"
+#include "server/manage/admin/http/http.h"
+#include "server/manage/admin/leases/cache.h"
 #include "support/cluster.h"
 
 /*

@@ -2,8 +2,8 @@
 #include "base/reader.h"
 #include "fuzz.h"
 #include "proto/dhcp6/option.h"
-#include "server/io/nd_packet.h"
-#include "server/leasequery/datagram.h"
+#include "server/dhcp/io/nd_packet.h"
+#include "server/dhcp/leasequery/datagram.h"
 #include "support/query_case.h"
 
 /*

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/printable.h"
 #include "fuzz.h"
-#include "server/admin/http/plain_http.h"
+#include "server/manage/admin/http/plain_http.h"
 
 /*
  * Fuzzes the first bytes on the HTTPS port, with a session of GnuTLS on a socket pair.

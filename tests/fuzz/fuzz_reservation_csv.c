@@ -4,8 +4,8 @@
 #include "base/utf8.h"
 #include "fuzz.h"
 #include "proto/settings_codec.h"
-#include "server/admin/reservations/reservation_csv.h"
-#include "server/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_csv.h"
+#include "server/manage/admin/reservations/reservation_json.h"
 
 /* Fuzzes the CSV parser for reservations. An accepted row must survive a round trip through
  * JSON. */

@@ -3,9 +3,9 @@
 #include "base/check.h"
 #include "fuzz.h"
 #include "proto/settings_codec.h"
-#include "server/policy/v4/choose.h"
-#include "server/policy/v4/client_classes.h"
-#include "server/policy/v6/classify6.h"
+#include "server/dhcp/policy/v4/choose.h"
+#include "server/dhcp/policy/v4/client_classes.h"
+#include "server/dhcp/policy/v6/classify6.h"
 #include "storage/settings/network6.h"
 
 /* Decoded settings must survive a round trip. */

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "server/exchange/v6/parts.h"
+#include "server/dhcp/exchange/v6/parts.h"
 #include "sim/breaks.h"
 #include "sim/heap.h"
 #include "sim/lan.h"

@@ -7,7 +7,7 @@
 #include "replication/leadership.h"
 #include "replication/pending.h"
 #include "replication/replica_state.h"
-#include "server/policy/headroom.h"
+#include "server/dhcp/policy/headroom.h"
 #include "sim/heap.h"
 #include "sim/machine.h"
 #include "sim/node.h"

@@ -1,5 +1,5 @@
-#include "server/policy/v6/handover6.h"
-#include "server/policy/v6/renumber6.h"
+#include "server/dhcp/policy/v6/handover6.h"
+#include "server/dhcp/policy/v6/renumber6.h"
 #include "sim/breaks.h"
 #include "sim/heap.h"
 #include "sim/node.h"

@@ -1,5 +1,5 @@
 #include "replication/replica_state.h"
-#include "server/exchange/head.h"
+#include "server/dhcp/exchange/head.h"
 #include "sim/available.h"
 #include "sim/breaks.h"
 #include "sim/heap.h"

@@ -1,6 +1,6 @@
 #include "replication/fence.h"
-#include "server/policy/v4/doubt.h"
-#include "server/policy/v6/doubt6.h"
+#include "server/dhcp/policy/v4/doubt.h"
+#include "server/dhcp/policy/v6/doubt6.h"
 #include "sim/breaks.h"
 #include "storage/state/longest_hold.h"
 

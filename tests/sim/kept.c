@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "server/policy/headroom.h"
+#include "server/dhcp/policy/headroom.h"
 #include "sim/available.h"
 #include "sim/check.h"
 #include "sim/check6.h"

@@ -4,7 +4,7 @@
 #include "base/bytes.h"
 #include "base/ip4.h"
 #include "proto/dhcp/message.h"
-#include "server/policy/arrival.h"
+#include "server/dhcp/policy/arrival.h"
 #include "sim/outgoing.h"
 #include "sim/world.h"
 #include "storage/store.h"

@@ -1,7 +1,7 @@
 #ifndef SIM_LAN6_H
 #define SIM_LAN6_H
 
-#include "server/policy/arrival.h"
+#include "server/dhcp/policy/arrival.h"
 #include "sim/client6.h"
 #include "support/packet6.h"
 

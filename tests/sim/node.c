@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "replication/replica_state.h"
-#include "server/exchange/head.h"
-#include "server/policy/v4/offers.h"
+#include "server/dhcp/exchange/head.h"
+#include "server/dhcp/policy/v4/offers.h"
 #include "sim/available.h"
 #include "sim/breaks.h"
 #include "sim/changes.h"

@@ -5,7 +5,7 @@
 
 #include "proto/peer_codec.h"
 #include "replication/peer/snapshot_receiver.h"
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "sim/io.h"
 #include "sim/node.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "proto/dhcp/option.h"
-#include "server/exchange/head.h"
+#include "server/dhcp/exchange/head.h"
 #include "sim/breaks.h"
 #include "sim/check.h"
 #include "sim/lan.h"

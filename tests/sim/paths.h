@@ -1,7 +1,7 @@
 #ifndef SIM_PATHS_H
 #define SIM_PATHS_H
 
-#include "server/policy/arrival.h"
+#include "server/dhcp/policy/arrival.h"
 #include "sim/outgoing.h"
 #include "sim/world.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/ip.h"
-#include "server/admin/events/history_sql.h"
+#include "server/manage/admin/events/history_sql.h"
 #include "sim/check.h"
 #include "sim/check6.h"
 #include "sim/ipv6.h"

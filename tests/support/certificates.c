@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "base/check.h"
-#include "server/pki/pki.h"
+#include "server/services/pki/pki.h"
 #include "support/files.h"
 
 static struct pki_order order(const char *dir, int from, int until)

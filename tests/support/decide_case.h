@@ -1,7 +1,7 @@
 #ifndef DECIDE_CASE_H
 #define DECIDE_CASE_H
 
-#include "server/policy/v4/decide.h"
+#include "server/dhcp/policy/v4/decide.h"
 #include "support/lan.h"
 
 /* Fixture for the tests of decide_request(): a request of client c1 in network lan, and a lease

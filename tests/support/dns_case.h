@@ -2,7 +2,7 @@
 #define TEST_DNS_CASE_H
 
 #include "server/config/settings_file.h"
-#include "server/dns/answer/answer.h"
+#include "server/services/dns/answer/answer.h"
 
 /*
  * Fixture for the DNS server's tests: settings with zones of every kind, and a few named clients.

@@ -1,7 +1,7 @@
 #ifndef EXCHANGE_CASE_H
 #define EXCHANGE_CASE_H
 
-#include "server/policy/decision.h"
+#include "server/dhcp/policy/decision.h"
 #include "support/client.h"
 
 /* Fixture for the component tests of DHCP exchanges: one node, opened afresh for each test. */

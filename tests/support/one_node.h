@@ -1,7 +1,7 @@
 #ifndef ONE_NODE_H
 #define ONE_NODE_H
 
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "support/lan.h"
 
 /*

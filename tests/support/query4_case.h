@@ -2,7 +2,7 @@
 #define TESTS_SUPPORT_QUERY4_CASE_H
 
 #include "base/check.h"
-#include "server/leasequery/scan4.h"
+#include "server/dhcp/leasequery/scan4.h"
 #include "support/query_case.h"
 
 /* Adds IPv4 to the fixture for leasequery: leases of an hour, held for two, in 10.0.0.0/16. */

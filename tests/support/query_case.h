@@ -1,7 +1,7 @@
 #ifndef TESTS_SUPPORT_QUERY_CASE_H
 #define TESTS_SUPPORT_QUERY_CASE_H
 
-#include "server/leasequery/session.h"
+#include "server/dhcp/leasequery/session.h"
 
 /*
  * Fixture for the leasequery tests: a lease table and settings.

@@ -15,7 +15,7 @@ from lab import wait_for
 from rawclient import DISCOVER, OFFER, REQUEST, RawClient
 from terminal import on_a_terminal
 
-FILES = sorted(glob.glob(os.path.join(ROOT, "server/dashboard/*")))
+FILES = sorted(glob.glob(os.path.join(ROOT, "server/manage/dashboard/*")))
 SERVER, CARD = "192.168.77.66", "00:22:72:00:66:66"
 MAC = "00:22:72:00:00:{:02x}"
 WITH_ALERTS = """
@@ -81,7 +81,7 @@ def test_all_files_together_are_small_and_each_is_used(lab):
     used, waiting = set(), ["dashboard.html", "setup.html"]
     while waiting:
         used.add(name := waiting.pop())
-        named = re.findall(r'"\.?/(?:dashboard/)?(\w+\.(?:js|css))"', text_of(f"server/dashboard/{name}"))
+        named = re.findall(r'"\.?/(?:dashboard/)?(\w+\.(?:js|css))"', text_of(f"server/manage/dashboard/{name}"))
         waiting += set(named) - used
     assert used == set(map(os.path.basename, FILES))
 
@@ -211,7 +211,7 @@ def test_events_are_sentences_for_a_person_and_begin_at_a_time(lab):
 
 def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page):
     """The page gets a status with all kinds. The place that fixes one exists; an earlier test has started the rogue server."""
-    rows = text_of("server/admin/status/alerts.def").split("\nALERT(")[1:]
+    rows = text_of("server/manage/admin/status/alerts.def").split("\nALERT(")[1:]
     every = {row.split('"')[1]: row.partition('.place = "')[2].partition('"')[0] for row in rows}
     assert len(every) > 30
     subjects = {"other-server": SERVER, "relay-unknown": "10.40.0.1", "network-unknown": "lan0"}

@@ -178,7 +178,7 @@ def test_a_program_is_told_each_event_and_one_that_fails_is_told_again(tmp_path)
                 stream += s.recv(4096)
         assert "settings-changed" in node.ctl("status")
         text = ask_for_text(node, "GET", "/metrics")[2]
-        with open(os.path.join(ROOT, "server/admin/status/metrics.def")) as table:
+        with open(os.path.join(ROOT, "server/manage/admin/status/metrics.def")) as table:
             # What is found wrong has no line while all is well, DNS none without names, nor have absent receivers or spares.
             names = re.findall(r'^METRIC\(\w+, "(\w+)", '
                                r"(?!status_(?:rogue|problem|alert|question|dns_update|receiver|spare|unvouched))",

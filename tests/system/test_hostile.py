@@ -251,7 +251,7 @@ def test_the_dashboard_takes_text_as_text(hostile):
     """No script uses what reads text as HTML, and a browser would refuse it (test_dashboard has one)."""
     lab, _ = hostile
     _, headers, script = ask_for_text(lab.nodes[1], "GET", "/dashboard.js")
-    names = [name for name in os.listdir(os.path.join(ROOT, "server/dashboard")) if name.endswith(".js")]
+    names = [name for name in os.listdir(os.path.join(ROOT, "server/manage/dashboard")) if name.endswith(".js")]
     scripts = {name: ask_for_text(lab.nodes[1], "GET", f"/dashboard/{name}")[2] for name in names}
     # One place sets attributes of any name, and lets a link lead only to a page or a node.
     scripts["dom.js"] = scripts["dom.js"].replace("else element.setAttribute(name,", "", 1)

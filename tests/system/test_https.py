@@ -24,7 +24,7 @@ def node():
 
 def scripts():
     """The names of the modules and styles of the dashboard."""
-    return [name for name in os.listdir(os.path.join(ROOT, "server/dashboard")) if name.endswith((".js", ".css"))]
+    return [name for name in os.listdir(os.path.join(ROOT, "server/manage/dashboard")) if name.endswith((".js", ".css"))]
 
 
 def test_every_route_wants_its_role_and_nothing_changes_without_it(node):

@@ -4,10 +4,10 @@
 #include "base/err.h"
 #include "base/strbuf.h"
 #include "server/config/settings_options.h"
+#include "server/dhcp/policy/times.h"
+#include "server/dhcp/policy/v4/client_classes.h"
 #include "server/import/compare/parts.h"
 #include "server/import/export/parts.h"
-#include "server/policy/times.h"
-#include "server/policy/v4/client_classes.h"
 
 /* Computes the reply that a synthetic client gets under the old server's configuration or under the
  * new settings, with Leasehold's own policy code. */

@@ -2,8 +2,8 @@
 #define IMPORT_COMPARE_PARTS_H
 
 #include "proto/dhcp/request.h"
+#include "server/dhcp/policy/v4/choose.h"
 #include "server/import/compare/compare.h"
-#include "server/policy/v4/choose.h"
 #include "storage/settings/network.h"
 
 /* Private to the comparison (compare.h): synthetic clients, the replies that they get, and the

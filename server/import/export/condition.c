@@ -2,8 +2,8 @@
 
 #include "proto/settings_codec.h"
 #include "server/config/settings_options.h"
+#include "server/dhcp/policy/v6/classify6.h"
 #include "server/import/export/parts.h"
-#include "server/policy/v6/classify6.h"
 
 /* Translates the condition of a class, stored in postfix order, into another server's
  * expression. */

@@ -1,7 +1,7 @@
 #include <jansson.h>
 
+#include "server/dhcp/policy/classify.h"
 #include "server/import/export/dhcpd_parts.h"
-#include "server/policy/classify.h"
 #include "storage/settings/network.h"
 
 /* Export of networks, subnets, pools and hosts for ISC dhcpd. */

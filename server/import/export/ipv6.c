@@ -5,8 +5,8 @@
 
 #include "base/reader.h"
 #include "proto/dhcp6/option.h"
+#include "server/dhcp/policy/v6/classify6.h"
 #include "server/import/plan/option_items.h"
-#include "server/policy/v6/classify6.h"
 #include "storage/settings/names.h"
 
 enum { ENTERPRISE_SIZE = 4, LENGTH_SIZE = 2 };

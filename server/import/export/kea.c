@@ -1,9 +1,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "server/dhcp/policy/classify.h"
 #include "server/import/export/kea_parts.h"
 #include "server/import/plan/option_items.h"
-#include "server/policy/classify.h"
 
 /* Export of the settings as a kea-dhcp4 configuration. */
 

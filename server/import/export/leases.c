@@ -5,7 +5,7 @@
 #include "server/import/export/export.h"
 #include "server/import/export/leases_parts.h"
 #include "server/import/export/rsc_out.h"
-#include "server/json/member.h"
+#include "server/services/json/member.h"
 #include "storage/settings/kea_id.h"
 
 /* Writes IPv4 leases for Kea and ISC dhcpd, and leases of both families for RouterOS. */

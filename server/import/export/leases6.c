@@ -3,7 +3,7 @@
 #include "proto/dhcp6/duid.h"
 #include "server/import/export/export.h"
 #include "server/import/export/leases_parts.h"
-#include "server/json/member.h"
+#include "server/services/json/member.h"
 #include "storage/settings/kea_id.h"
 
 /* Writes IPv6 leases in the formats of Kea and ISC dhcpd, for `leasehold lease export`. */

@@ -3,7 +3,7 @@
 #include "server/import/plan/options.h"
 
 /* Other servers inherit the `file` field and option 67 separately. Here the first scope that sets
- * either decides both (server/policy/v4/choose.c), so the other boot file is lost. */
+ * either decides both (server/dhcp/policy/v4/choose.c), so the other boot file is lost. */
 
 struct files {
     const char *field, *option; /* NULL: not set */

@@ -11,7 +11,7 @@
 #include "proto/dhcp6/duid.h"
 #include "server/import/rsc/parts.h"
 #include "server/import/text/lease.h"
-#include "server/json/bounded.h"
+#include "server/services/json/bounded.h"
 
 /*
  * Reads leases in JSON: the response of RouterOS to GET /rest/ip/dhcp-server/lease, in which all

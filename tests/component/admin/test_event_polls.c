@@ -3,12 +3,12 @@
 #include <stdlib.h>
 
 #include "base/strbuf.h"
-#include "server/admin/events/activity.h"
-#include "server/admin/events/event_query.h"
-#include "server/admin/notifier/event_rows.h"
-#include "server/admin/status/routes.h"
-#include "server/json/member.h"
-#include "server/json/rows.h"
+#include "server/manage/admin/events/activity.h"
+#include "server/manage/admin/events/event_query.h"
+#include "server/manage/admin/notifier/event_rows.h"
+#include "server/manage/admin/status/routes.h"
+#include "server/services/json/member.h"
+#include "server/services/json/rows.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/sql.h"

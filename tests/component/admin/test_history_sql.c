@@ -2,7 +2,7 @@
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#include "server/admin/events/history_sql.h"
+#include "server/manage/admin/events/history_sql.h"
 #include "storage/db/db.h"
 #include "storage/db/migrate.h"
 #include "support/dir.h"

@@ -4,10 +4,10 @@
 #include <unistd.h>
 
 #include "base/own.h"
-#include "server/admin/leases/pool_count.h"
-#include "server/admin/machines/scan.h"
-#include "server/admin/status/pool_rows.h"
-#include "server/json/member.h"
+#include "server/manage/admin/leases/pool_count.h"
+#include "server/manage/admin/machines/scan.h"
+#include "server/manage/admin/status/pool_rows.h"
+#include "server/services/json/member.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/new_store.h"

@@ -1,4 +1,4 @@
-#include "server/admin/status/outage.h"
+#include "server/manage/admin/status/outage.h"
 #include "support/put_prefix.h"
 #include "support/store6_case.h"
 #include "support/test.h"

@@ -2,7 +2,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "server/admin/status/pool_rows.h"
+#include "server/manage/admin/status/pool_rows.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/sql.h"

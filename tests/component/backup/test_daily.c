@@ -3,7 +3,7 @@
 
 #include "base/hash.h"
 #include "base/writer.h"
-#include "server/backup/daily.h"
+#include "server/services/backup/daily.h"
 #include "support/dir.h"
 #include "support/test.h"
 

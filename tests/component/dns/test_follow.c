@@ -1,7 +1,7 @@
 #include <stdio.h>
 
 #include "base/own.h"
-#include "server/dns/name_transfer.h"
+#include "server/services/dns/name_transfer.h"
 #include "support/named_store.h"
 #include "support/test.h"
 

@@ -1,4 +1,4 @@
-#include "server/policy/v6/doubt6.h"
+#include "server/dhcp/policy/v6/doubt6.h"
 #include "storage/state/recluster.h"
 #include "storage/store6.h"
 #include "support/exchange_case.h"

@@ -1,4 +1,4 @@
-#include "server/exchange/holds.h"
+#include "server/dhcp/exchange/holds.h"
 #include "support/pair_case.h"
 
 /* Under `without-quorum: serve`, a lease that has ended fills no pool and counts against no

@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

@@ -1,4 +1,4 @@
-#include "server/policy/monitor/evidence.h"
+#include "server/dhcp/policy/monitor/evidence.h"
 #include "support/exchange_case.h"
 #include "support/site6.h"
 #include "support/test.h"

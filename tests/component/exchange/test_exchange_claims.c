@@ -1,4 +1,4 @@
-#include "server/policy/v4/offers.h"
+#include "server/dhcp/policy/v4/offers.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

@@ -1,4 +1,4 @@
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

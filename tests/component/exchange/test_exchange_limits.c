@@ -2,8 +2,8 @@
 
 #include "base/event.h"
 #include "base/own.h"
-#include "server/exchange/exchange.h"
-#include "server/policy/admission.h"
+#include "server/dhcp/exchange/exchange.h"
+#include "server/dhcp/policy/admission.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

@@ -1,5 +1,5 @@
 #include "proto/dhcp/option.h"
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

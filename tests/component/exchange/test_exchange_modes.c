@@ -1,8 +1,8 @@
 #include <string.h>
 
 #include "proto/dhcp/option.h"
-#include "server/exchange/exchange.h"
-#include "server/policy/v4/offers.h"
+#include "server/dhcp/exchange/exchange.h"
+#include "server/dhcp/policy/v4/offers.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

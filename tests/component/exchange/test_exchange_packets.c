@@ -3,7 +3,7 @@
 #include "proto/dhcp/message_build.h"
 #include "proto/dhcp/option.h"
 #include "proto/level.h"
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

@@ -1,8 +1,8 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/exchange/exchange.h"
-#include "server/policy/admission.h"
+#include "server/dhcp/exchange/exchange.h"
+#include "server/dhcp/policy/admission.h"
 #include "storage/state/recluster.h"
 #include "support/exchange_case.h"
 #include "support/machine.h"

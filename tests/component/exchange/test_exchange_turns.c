@@ -3,8 +3,8 @@
 
 #include "base/event.h"
 #include "base/log.h"
-#include "server/exchange/exchange.h"
-#include "server/policy/monitor/evidence.h"
+#include "server/dhcp/exchange/exchange.h"
+#include "server/dhcp/policy/monitor/evidence.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 

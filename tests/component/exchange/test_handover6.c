@@ -1,6 +1,6 @@
 #include <stdio.h>
 
-#include "server/policy/v6/handover6.h"
+#include "server/dhcp/policy/v6/handover6.h"
 #include "storage/store6.h"
 #include "support/machine.h"
 #include "support/site6.h"

@@ -1,7 +1,7 @@
 #include <stdlib.h>
 
 #include "base/err.h"
-#include "server/policy/loans.h"
+#include "server/dhcp/policy/loans.h"
 #include "support/pair_case.h"
 
 /* The runs and the addresses of a pair with `pair-serves-alone`. The pool has twenty. */

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/exchange/new_clients.h"
+#include "server/dhcp/exchange/new_clients.h"
 #include "support/exchange_case.h"
 #include "support/site6.h"
 #include "support/test.h"

@@ -1,6 +1,6 @@
 #include <stdio.h>
 
-#include "server/policy/times.h"
+#include "server/dhcp/policy/times.h"
 #include "support/exchange_case.h"
 #include "support/put_prefix.h"
 #include "support/site6.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "proto/command_codec.h"
-#include "server/exchange/stays.h"
+#include "server/dhcp/exchange/stays.h"
 #include "storage/db/query.h"
 #include "support/lasting_case.h"
 

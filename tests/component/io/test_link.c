@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/io/link.h"
+#include "server/dhcp/io/link.h"
 #include "support/test.h"
 
 TEST(the_loopback_interface_has_an_index_and_an_mtu)

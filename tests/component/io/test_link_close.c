@@ -1,7 +1,7 @@
 #include <arpa/inet.h>
 #include <unistd.h>
 
-#include "server/io/link_socket.h"
+#include "server/dhcp/io/link_socket.h"
 #include "support/test.h"
 
 /*

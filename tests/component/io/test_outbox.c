@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/own.h"
-#include "server/io/outbox.h"
+#include "server/dhcp/io/outbox.h"
 #include "support/test.h"
 
 enum {

@@ -2,7 +2,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "server/io/poll_again.h"
+#include "server/dhcp/io/poll_again.h"
 #include "support/test.h"
 
 /* A loopback socket whose first datagram causes an ICMP error, and whose peer appears

@@ -3,7 +3,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "server/io/udp_socket.h"
+#include "server/dhcp/io/udp_socket.h"
 #include "support/test.h"
 
 enum { PATIENCE_MS = 10000 };

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "server/notify/receiver/receiver.h"
+#include "server/services/notify/receiver/receiver.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/test.h"

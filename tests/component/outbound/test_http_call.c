@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "server/outbound/http.h"
+#include "server/services/outbound/http.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/test.h"

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "server/outbound/program.h"
+#include "server/services/outbound/program.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/test.h"

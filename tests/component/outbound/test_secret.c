@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "base/own.h"
-#include "server/outbound/secret.h"
+#include "server/services/outbound/secret.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/test.h"

@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "base/strbuf.h"
-#include "server/outbound/smtp.h"
+#include "server/services/outbound/smtp.h"
 #include "support/test.h"
 
 /* Mail to a server that follows a script, on a false clock. The server never answers QUIT. */

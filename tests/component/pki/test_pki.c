@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "server/pki/make.h"
-#include "server/pki/pem_file.h"
-#include "server/pki/pki.h"
+#include "server/services/pki/make.h"
+#include "server/services/pki/pem_file.h"
+#include "server/services/pki/pki.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/test.h"

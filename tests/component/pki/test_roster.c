@@ -3,8 +3,8 @@
 
 #include "base/own.h"
 #include "replication/peer/tls_certificate.h"
-#include "server/pki/join_token.h"
-#include "server/pki/make.h"
+#include "server/services/pki/join_token.h"
+#include "server/services/pki/make.h"
 #include "support/test.h"
 
 /* Whom a roster trusts, and the texts of rosters and join tokens. */

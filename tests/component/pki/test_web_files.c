@@ -3,11 +3,11 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "server/pki/make.h"
-#include "server/pki/own_files.h"
-#include "server/pki/pem_file.h"
-#include "server/pki/pki.h"
-#include "server/pki/web_files.h"
+#include "server/services/pki/make.h"
+#include "server/services/pki/own_files.h"
+#include "server/services/pki/pem_file.h"
+#include "server/services/pki/pki.h"
+#include "server/services/pki/web_files.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/log_files.h"

@@ -4,7 +4,7 @@
 #include "base/own.h"
 #include "proto/level.h"
 #include "proto/settings_codec.h"
-#include "server/policy/v4/impact.h"
+#include "server/dhcp/policy/v4/impact.h"
 #include "support/exchange_case.h"
 #include "support/random.h"
 #include "support/test.h"

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "base/event.h"
-#include "server/pki/pki.h"
+#include "server/services/pki/pki.h"
 #include "support/certificates.h"
 #include "support/ends.h"
 #include "support/files.h"

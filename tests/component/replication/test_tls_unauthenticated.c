@@ -4,8 +4,8 @@
 
 #include "base/check.h"
 #include "replication/peer/roster.h"
-#include "server/pki/make.h"
-#include "server/pki/pem_file.h"
+#include "server/services/pki/make.h"
+#include "server/services/pki/pem_file.h"
 #include "support/certificates.h"
 #include "support/ends.h"
 #include "support/files.h"

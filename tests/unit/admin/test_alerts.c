@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/status/alert_list.h"
+#include "server/manage/admin/status/alert_list.h"
 #include "support/test.h"
 
 /* Alerts: each problem in a status gives one sentence. */

@@ -1,4 +1,4 @@
-#include "server/json/bounded.h"
+#include "server/services/json/bounded.h"
 #include "support/test.h"
 
 static bool fits(const char *text)

@@ -1,4 +1,4 @@
-#include "server/admin/http/browser.h"
+#include "server/manage/admin/http/browser.h"
 #include "support/test.h"
 
 /* Which requests on the unix socket come from a page of another site. */

@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/reservations/csv_damage.h"
-#include "server/admin/reservations/csv_read.h"
-#include "server/admin/reservations/csv_write.h"
+#include "server/manage/admin/reservations/csv_damage.h"
+#include "server/manage/admin/reservations/csv_read.h"
+#include "server/manage/admin/reservations/csv_write.h"
 #include "support/test.h"
 
 /* Cells on their way through a spreadsheet. */

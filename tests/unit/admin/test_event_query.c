@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "server/admin/events/event_query.h"
+#include "server/manage/admin/events/event_query.h"
 #include "support/test.h"
 
 /* The SQL statement of an event query. */

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "base/event.h"
-#include "server/admin/common/event_text.h"
-#include "server/admin/common/phrase.h"
+#include "server/manage/admin/common/event_text.h"
+#include "server/manage/admin/common/phrase.h"
 #include "storage/lease/lease_event.h"
 #include "support/test.h"
 

@@ -1,4 +1,4 @@
-#include "server/admin/leases/groups.h"
+#include "server/manage/admin/leases/groups.h"
 #include "support/test.h"
 
 static uint32_t mac(struct groups *g, const char *text)

@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/http/http.h"
+#include "server/manage/admin/http/http.h"
 #include "support/test.h"
 
 TEST(a_word_of_a_path_stands_for_what_is_up_to_the_next_character_and_no_slash)

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/leases/lease_filter.h"
+#include "server/manage/admin/leases/lease_filter.h"
 #include "support/test.h"
 
 static char error[LEASE_FILTER_ERROR_MAX];

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "server/admin/status/alerts.h"
+#include "server/manage/admin/status/alerts.h"
 #include "support/test.h"
 
 /* The alerts about one member of a cluster that is sound otherwise. This is node 1. */

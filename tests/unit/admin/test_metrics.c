@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/admin/status/metrics.h"
-#include "server/exchange/exchange.h"
+#include "server/dhcp/exchange/exchange.h"
+#include "server/manage/admin/status/metrics.h"
 #include "support/test.h"
 
 /* The metrics of a status that is written as JSON; the caller frees the text. */

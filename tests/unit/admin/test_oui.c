@@ -1,8 +1,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/admin/leases/oui.h"
-#include "server/admin/leases/vendor_name.h"
+#include "server/manage/admin/leases/oui.h"
+#include "server/manage/admin/leases/vendor_name.h"
 #include "support/test.h"
 
 static const char text[] = "Registry,Assignment,Organization Name,Organization Address\r\n"

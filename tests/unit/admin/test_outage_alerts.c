@@ -4,7 +4,7 @@
 
 #include "base/own.h"
 #include "base/strbuf.h"
-#include "server/admin/status/alerts.h"
+#include "server/manage/admin/status/alerts.h"
 #include "support/test.h"
 
 /* The details of the alerts about a loss of quorum, and about the cost of headroom. */

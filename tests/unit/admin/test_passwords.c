@@ -2,8 +2,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "server/admin/http/password_queue.h"
-#include "server/pki/first_account.h"
+#include "server/manage/admin/http/password_queue.h"
+#include "server/services/pki/first_account.h"
 #include "support/dir.h"
 #include "support/test.h"
 

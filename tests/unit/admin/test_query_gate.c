@@ -1,6 +1,6 @@
 #include <sched.h>
 
-#include "server/admin/sql/query_gate.h"
+#include "server/manage/admin/sql/query_gate.h"
 #include "support/test.h"
 
 /* The query gate, which runs long queries one at a time. */

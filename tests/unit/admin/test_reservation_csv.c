@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/reservations/reservation_csv.h"
+#include "server/manage/admin/reservations/reservation_csv.h"
 #include "support/test.h"
 
 /* Tables of reservations as people save them. */

@@ -3,9 +3,9 @@
 
 #include "proto/dhcp6/option.h"
 #include "proto/settings_codec.h"
-#include "server/admin/reservations/reservation_csv.h"
-#include "server/admin/reservations/reservation_csv_write.h"
-#include "server/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_csv.h"
+#include "server/manage/admin/reservations/reservation_csv_write.h"
+#include "server/manage/admin/reservations/reservation_json.h"
 #include "support/any_text.h"
 #include "support/test.h"
 

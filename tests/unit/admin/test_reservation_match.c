@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/reservations/reservation_json.h"
-#include "server/admin/reservations/reservation_match.h"
-#include "server/admin/reservations/reservation_merge.h"
-#include "server/json/member.h"
+#include "server/manage/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_match.h"
+#include "server/manage/admin/reservations/reservation_merge.h"
+#include "server/services/json/member.h"
 #include "support/test.h"
 
 /* Which stored reservation a row of a CSV file stands for, and what it changes there. */

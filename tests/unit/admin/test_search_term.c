@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/leases/search_term.h"
+#include "server/manage/admin/leases/search_term.h"
 #include "support/test.h"
 
 static const uint8_t mac[] = { 0xb8, 0x27, 0xeb, 0x00, 0x1a, 0x09 };

@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/leases/selector.h"
+#include "server/manage/admin/leases/selector.h"
 #include "support/test.h"
 
 static bool is_row(const char *text)

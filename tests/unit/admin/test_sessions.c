@@ -2,7 +2,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "server/admin/http/sessions.h"
+#include "server/manage/admin/http/sessions.h"
 #include "support/dir.h"
 #include "support/test.h"
 

@@ -1,4 +1,4 @@
-#include "server/admin/setup/code.h"
+#include "server/manage/admin/setup/code.h"
 #include "support/test.h"
 
 /* The one-time code of the set-up page. */

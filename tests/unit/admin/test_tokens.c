@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "server/admin/http/tokens.h"
-#include "server/pki/token.h"
+#include "server/manage/admin/http/tokens.h"
+#include "server/services/pki/token.h"
 #include "support/dir.h"
 #include "support/test.h"
 

@@ -4,11 +4,11 @@
 
 #include "base/own.h"
 #include "proto/level.h"
-#include "server/admin/status/advice.h"
-#include "server/admin/status/alert_list.h"
-#include "server/admin/status/pair.h"
-#include "server/admin/status/service.h"
-#include "server/admin/status/verdict.h"
+#include "server/manage/admin/status/advice.h"
+#include "server/manage/admin/status/alert_list.h"
+#include "server/manage/admin/status/pair.h"
+#include "server/manage/admin/status/service.h"
+#include "server/manage/admin/status/verdict.h"
 #include "support/test.h"
 
 /* The verdict of node 1 on three servers. Node 2 answers first; "branch" is behind a relay. */

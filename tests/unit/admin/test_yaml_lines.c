@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/admin/drift/yaml_lines.h"
+#include "server/manage/admin/drift/yaml_lines.h"
 #include "support/test.h"
 
 #define LAN   "networks:\n  - name: lan\n    bootp: none\n"

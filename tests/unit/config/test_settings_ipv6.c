@@ -4,7 +4,7 @@
 #include "base/own.h"
 #include "proto/option/text.h"
 #include "server/config/settings_file.h"
-#include "server/policy/v6/classify6.h"
+#include "server/dhcp/policy/v6/classify6.h"
 #include "storage/settings/reservation_rules.h"
 #include "support/test.h"
 

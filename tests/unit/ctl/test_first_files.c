@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "server/config/settings_file.h"
-#include "server/ctl/init/first_files.h"
-#include "server/ctl/init/init_parts.h"
+#include "server/manage/ctl/init/first_files.h"
+#include "server/manage/ctl/init/init_parts.h"
 #include "support/test.h"
 
 /* The files that `leasehold init` writes: the server accepts them unchanged, and leases no address

@@ -2,7 +2,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "server/ctl/output/holds.h"
+#include "server/manage/ctl/output/holds.h"
 #include "support/test.h"
 
 /* The lines of `leasehold status` about holds. */

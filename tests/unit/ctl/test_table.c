@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/ctl/output/table.h"
+#include "server/manage/ctl/output/table.h"
 #include "support/test.h"
 
 static const char *const names[] = { "ADDRESS", "HOSTNAME" };

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/dns/answer/rate_limit.h"
+#include "server/services/dns/answer/rate_limit.h"
 #include "support/dns_case.h"
 #include "support/test.h"
 

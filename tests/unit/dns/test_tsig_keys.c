@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/dns/update/tsig_keys.h"
+#include "server/services/dns/update/tsig_keys.h"
 #include "support/test.h"
 
 static struct tsig_keys keys;

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/dns/update/ddns_message.h"
+#include "server/services/dns/update/ddns_message.h"
 
 /*
  * A toy DNS server that processes the updater's messages as RFC 2136 specifies.

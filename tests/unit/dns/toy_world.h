@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "server/dns/update/updater.h"
+#include "server/services/dns/update/updater.h"
 #include "support/test.h"
 #include "toy_dns.h"
 

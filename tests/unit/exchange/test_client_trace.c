@@ -1,6 +1,6 @@
 #include <stdio.h>
 
-#include "server/exchange/head.h"
+#include "server/dhcp/exchange/head.h"
 #include "support/test.h"
 
 static struct client_traces *traces;

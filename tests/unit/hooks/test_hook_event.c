@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/hooks/hook_event.h"
+#include "server/services/hooks/hook_event.h"
 #include "support/test.h"
 
 /* The environment of a hook program. */

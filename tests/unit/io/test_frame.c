@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/reader.h"
-#include "server/io/frame.h"
+#include "server/dhcp/io/frame.h"
 #include "support/test.h"
 
 static const struct frame_ends ends = {

@@ -1,4 +1,4 @@
-#include "server/io/moderation.h"
+#include "server/dhcp/io/moderation.h"
 #include "support/test.h"
 
 enum { START_MS = 1000000 };

@@ -1,8 +1,8 @@
 #include <string.h>
 
-#include "server/io/frame.h"
-#include "server/io/nd_packet.h"
-#include "server/io/probe_packet.h"
+#include "server/dhcp/io/frame.h"
+#include "server/dhcp/io/nd_packet.h"
+#include "server/dhcp/io/probe_packet.h"
 #include "support/test.h"
 
 static const uint8_t mac[PROBE_MAC_SIZE] = { 2, 0, 0, 0, 0, 7 };

@@ -2,7 +2,7 @@
 
 #include "proto/dhcp/message_build.h"
 #include "proto/dhcp/option.h"
-#include "server/leasequery/leasequery.h"
+#include "server/dhcp/leasequery/leasequery.h"
 #include "support/packet.h"
 #include "support/query4_case.h"
 #include "support/test.h"

@@ -1,11 +1,11 @@
-#include "server/leasequery/isolation.h"
-#include "server/leasequery/leasequery.h"
+#include "server/dhcp/leasequery/isolation.h"
+#include "server/dhcp/leasequery/leasequery.h"
 #include "toy_requestor.h"
 
 /* What all leasequeries to a node share: confirmations, connection slots, and its view of its
  * peers. */
 
-/* --- a mock of the TCP listener (server/io/streams.c) --- */
+/* --- a mock of the TCP listener (server/dhcp/io/streams.c) --- */
 
 static struct streams_ops tcp;
 

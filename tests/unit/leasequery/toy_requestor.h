@@ -6,7 +6,7 @@
 #include "base/reader.h"
 #include "proto/dhcp6/option.h"
 #include "proto/dhcp6/query.h"
-#include "server/leasequery/datagram.h"
+#include "server/dhcp/leasequery/datagram.h"
 #include "support/query_case.h"
 #include "support/test.h"
 

@@ -4,10 +4,10 @@
 
 #include "base/hash.h"
 #include "base/own.h"
-#include "server/admin/notifier/message.h"
-#include "server/admin/notifier/rules.h"
-#include "server/admin/status/alert_list.h"
-#include "server/admin/status/verdict.h"
+#include "server/manage/admin/notifier/message.h"
+#include "server/manage/admin/notifier/rules.h"
+#include "server/manage/admin/status/alert_list.h"
+#include "server/manage/admin/status/verdict.h"
 #include "support/test.h"
 
 /* From a node's status to the text of a notification. Node 2 reports; node 1 is unreachable. */

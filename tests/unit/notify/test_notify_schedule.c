@@ -1,8 +1,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/notify/schedule/board.h"
-#include "server/notify/schedule/schedule.h"
+#include "server/services/notify/schedule/board.h"
+#include "server/services/notify/schedule/schedule.h"
 #include "support/test.h"
 
 /* Three nodes with one receiver, on a false clock. Each second they do what the notifier does. */

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/notify/receiver/format.h"
+#include "server/services/notify/receiver/format.h"
 #include "support/test.h"
 
 #define U_UMLAUT "\xc3\xbc"

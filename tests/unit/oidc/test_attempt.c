@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "server/oidc/attempt.h"
+#include "server/services/oidc/attempt.h"
 #include "support/test.h"
 
 enum { BEGIN_MS = 7000 };

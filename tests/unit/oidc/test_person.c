@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "server/config/node_file.h"
-#include "server/oidc/author.h"
-#include "server/oidc/person.h"
+#include "server/services/oidc/author.h"
+#include "server/services/oidc/person.h"
 #include "support/test.h"
 
 /* The section sign-in of node.yaml, and the person that it makes of a provider's claims. */

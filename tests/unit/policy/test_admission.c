@@ -1,4 +1,4 @@
-#include "server/policy/admission.h"
+#include "server/dhcp/policy/admission.h"
 #include "support/lan.h"
 #include "support/sample_lease.h"
 #include "support/test.h"

@@ -1,7 +1,7 @@
 #include <stdio.h>
 
 #include "base/own.h"
-#include "server/policy/failover/auto_links.h"
+#include "server/dhcp/policy/failover/auto_links.h"
 #include "support/lan.h"
 #include "support/test.h"
 

@@ -3,7 +3,7 @@
 #include "base/own.h"
 #include "proto/dhcp/message_build.h"
 #include "proto/dhcp/option.h"
-#include "server/policy/v4/choose.h"
+#include "server/dhcp/policy/v4/choose.h"
 #include "support/lan.h"
 #include "support/packet.h"
 #include "support/test.h"

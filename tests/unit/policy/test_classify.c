@@ -1,7 +1,7 @@
 #include "base/own.h"
 #include "proto/dhcp/message_build.h"
 #include "proto/dhcp/option.h"
-#include "server/policy/v4/client_classes.h"
+#include "server/dhcp/policy/v4/client_classes.h"
 #include "support/packet.h"
 #include "support/test.h"
 

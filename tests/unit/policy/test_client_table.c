@@ -1,9 +1,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/policy/client_table.h"
-#include "server/policy/failover/observed.h"
-#include "server/policy/v4/offers.h"
+#include "server/dhcp/policy/client_table.h"
+#include "server/dhcp/policy/failover/observed.h"
+#include "server/dhcp/policy/v4/offers.h"
 #include "support/test.h"
 
 static const struct ip4 a100 = { 0xc0a80164 };

@@ -1,4 +1,4 @@
-#include "server/policy/monitor/conflict.h"
+#include "server/dhcp/policy/monitor/conflict.h"
 #include "support/test.h"
 
 enum { LINK = 3, NODE = 7 };

@@ -1,4 +1,4 @@
-#include "server/policy/monitor/evidence.h"
+#include "server/dhcp/policy/monitor/evidence.h"
 #include "support/test.h"
 
 /* The evidence of nodes 1 and 2. `path` is that of a relay on node 1. */

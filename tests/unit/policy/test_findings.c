@@ -1,4 +1,4 @@
-#include "server/policy/monitor/findings.h"
+#include "server/dhcp/policy/monitor/findings.h"
 #include "support/test.h"
 
 enum { NODE = 2, STATUS_MS = 250 };

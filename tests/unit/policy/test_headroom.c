@@ -1,5 +1,5 @@
 #include "base/own.h"
-#include "server/policy/headroom.h"
+#include "server/dhcp/policy/headroom.h"
 #include "support/test.h"
 
 enum { NOW_MS = 1000000000 };

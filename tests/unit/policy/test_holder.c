@@ -1,4 +1,4 @@
-#include "server/policy/failover/holder.h"
+#include "server/dhcp/policy/failover/holder.h"
 #include "support/test.h"
 
 static struct threshold thresholds[3];

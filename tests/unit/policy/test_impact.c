@@ -1,4 +1,4 @@
-#include "server/policy/v4/impact.h"
+#include "server/dhcp/policy/v4/impact.h"
 #include "support/lan.h"
 #include "support/test.h"
 

@@ -5,8 +5,8 @@
 #include "proto/dhcp/message_build.h"
 #include "proto/dhcp/option.h"
 #include "server/config/settings_file.h"
-#include "server/policy/v4/choose.h"
-#include "server/policy/v4/client_classes.h"
+#include "server/dhcp/policy/v4/choose.h"
+#include "server/dhcp/policy/v4/client_classes.h"
 #include "support/packet.h"
 #include "support/test.h"
 

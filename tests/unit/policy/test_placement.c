@@ -1,4 +1,4 @@
-#include "server/policy/failover/placement.h"
+#include "server/dhcp/policy/failover/placement.h"
 #include "support/lan.h"
 #include "support/test.h"
 

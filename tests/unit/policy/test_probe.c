@@ -1,9 +1,9 @@
 #include <string.h>
 
 #include "proto/dhcp/client_id.h"
-#include "server/policy/v4/decide.h"
-#include "server/policy/v4/probe.h"
-#include "server/policy/v4/probed.h"
+#include "server/dhcp/policy/v4/decide.h"
+#include "server/dhcp/policy/v4/probe.h"
+#include "server/dhcp/policy/v4/probed.h"
 #include "support/test.h"
 
 static const struct ip4 address = { 0x0a000005 };

@@ -1,4 +1,4 @@
-#include "server/policy/failover/reachability.h"
+#include "server/dhcp/policy/failover/reachability.h"
 #include "support/test.h"
 
 /* Reachability: which nodes receive the same client traffic as this one, according to their

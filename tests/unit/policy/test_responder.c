@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/policy/v4/responder.h"
+#include "server/dhcp/policy/v4/responder.h"
 #include "support/test.h"
 
 /* Three nodes serve a network; the tests are the view of one of them. */

@@ -1,4 +1,4 @@
-#include "server/policy/monitor/rogue.h"
+#include "server/dhcp/policy/monitor/rogue.h"
 #include "support/test.h"
 
 static const struct ip4 own = { 0xc0a84d01 };

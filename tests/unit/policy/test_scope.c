@@ -1,4 +1,4 @@
-#include "server/policy/v4/scope.h"
+#include "server/dhcp/policy/v4/scope.h"
 #include "support/lan.h"
 #include "support/test.h"
 

@@ -1,4 +1,4 @@
-#include "server/policy/times.h"
+#include "server/dhcp/policy/times.h"
 #include "support/random.h"
 #include "support/test.h"
 

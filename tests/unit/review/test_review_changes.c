@@ -4,9 +4,9 @@
 #include "base/strbuf.h"
 #include "server/config/settings_file.h"
 #include "server/import/compare/compare.h"
-#include "server/json/member.h"
-#include "server/review/changes.h"
-#include "server/review/clients.h"
+#include "server/manage/review/changes.h"
+#include "server/manage/review/clients.h"
+#include "server/services/json/member.h"
 #include "support/test.h"
 
 /* What the review says of an edit of the settings. */

@@ -1,6 +1,6 @@
 #include "base/own.h"
-#include "server/io/nd_packet.h"
-#include "server/routes/fit_text.h"
+#include "server/dhcp/io/nd_packet.h"
+#include "server/dhcp/routes/fit_text.h"
 #include "support/test.h"
 
 enum { M = 0x80, O = 0x40, L = 0x80, A = 0x40, P = 0x10 };

@@ -1,7 +1,7 @@
 #include <errno.h>
 
 #include "base/own.h"
-#include "server/routes/ledger.h"
+#include "server/dhcp/routes/ledger.h"
 #include "support/test.h"
 
 enum { LAN = 3, OTHER_INTERFACE = 9, STATIC = 4, USUAL_METRIC = 1024, HOUR_MS = 3600000 };

@@ -1,5 +1,5 @@
-#include "server/policy/monitor/prefix_follower.h"
-#include "server/policy/monitor/prefix_request.h"
+#include "server/dhcp/policy/monitor/prefix_follower.h"
+#include "server/dhcp/policy/monitor/prefix_request.h"
 #include "storage/settings/prefix_rules.h"
 #include "support/test.h"
 

@@ -1,0 +1,195 @@
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "base/memory.h"
+#include "server/dhcp/exchange/head.h"
+
+/*
+ * Overload handling: priority queues of messages that this node will answer when it can.
+ *
+ * After a power cut, more clients ask in a second than the cluster can serve, and a client whose
+ * message is dropped retransmits only seconds later. So a node that falls behind keeps reading its
+ * sockets, queues the messages that are its to answer, and dequeues them as fast as the log stores
+ * leases. Renewals are never queued, and known clients go before unknown ones. A retransmission
+ * keeps the position of the client's earlier message.
+ */
+enum {
+    LATE_MS = 10,     /* a message that spent this long in the socket is late */
+    LATE_MIN = 256,   /* so many late messages in a row: the node is behind */
+    STEP = 256,       /* messages dequeued in one turn of the loop */
+    STEP_BEHIND = 16, /* fewer while behind, lest the socket buffer overflow */
+    /* Dequeuing stops with so many exchanges waiting; the remaining slots are for renewals. */
+    KNOWN_MAX = (EXCHANGES_MAX + UNKNOWN_WAITING_MAX) / 2,
+};
+
+struct backlog {
+    TAILQ_HEAD(, backlogged) queues[BACKLOG_QUEUES];
+    struct client_table *clients; /* each record's `mark` points to the queued message */
+    size_t n_bytes, bytes_max;
+    unsigned n_late;
+    struct instant behind_at; /* when the node was last behind */
+    bool has_read;            /* a datagram was read since backlog_step() */
+};
+
+int backlog_new(struct backlog **ret_backlog, uint64_t seed)
+{
+    struct backlog *b = calloc(1, sizeof *b);
+
+    if (b == NULL || client_table_new(&b->clients, UINT_MAX, seed) != 0) {
+        free(b);
+        return ERR_NOMEM;
+    }
+    for (unsigned i = 0; i < BACKLOG_QUEUES; i++) {
+        TAILQ_INIT(&b->queues[i]);
+    }
+    b->bytes_max = memory_limit(BACKLOG_BYTES_MAX, MEMORY_FOR_BACKLOG);
+    b->behind_at = (struct instant){ INT64_MIN };
+    *ret_backlog = b;
+    return 0;
+}
+
+static size_t size_of(struct client_key key, struct bytes datagram)
+{
+    return sizeof(struct backlogged) + key.client.n + datagram.n;
+}
+
+static void take_out(struct backlog *b, struct backlogged *m)
+{
+    TAILQ_REMOVE(&b->queues[m->queue], m, link);
+    b->n_bytes -= size_of(m->key, m->datagram);
+}
+
+struct backlog *backlog_free(struct backlog *b)
+{
+    if (b == NULL) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < BACKLOG_QUEUES; i++) {
+        for (struct backlogged *m = TAILQ_FIRST(&b->queues[i]), *next = NULL; m != NULL; m = next) {
+            next = TAILQ_NEXT(m, link);
+            free(m);
+        }
+    }
+    b->clients = client_table_free(b->clients);
+    free(b);
+    return NULL;
+}
+
+void backlog_note(struct backlog *b, struct instant received, struct instant now)
+{
+    b->n_late = now.ms - received.ms < LATE_MS ? 0 : b->n_late + (b->n_late < LATE_MIN);
+    b->has_read = true;
+    if (b->n_late >= LATE_MIN) {
+        b->behind_at = now;
+    }
+}
+
+bool backlog_was_behind(const struct backlog *b, struct instant since)
+{
+    return !instant_before(b->behind_at, since);
+}
+
+static bool is_of_known(enum backlog_queue queue)
+{
+    return queue < BACKLOG_UNKNOWN_REQUEST;
+}
+
+static bool has_capacity_in(const struct waiting_table *t, enum backlog_queue queue)
+{
+    return t->n < KNOWN_MAX && (is_of_known(queue) || t->n_unknown < UNKNOWN_WAITING_MAX);
+}
+
+static bool has_capacity(const struct exchanges *x, enum backlog_queue queue)
+{
+    return has_capacity_in(x->waiting, queue) && has_capacity_in(x->claiming, queue);
+}
+
+bool exchanges_have_backlog(const struct exchanges *x)
+{
+    return x->backlog->n_bytes > 0;
+}
+
+bool backlog_must_queue(const struct exchanges *x, enum backlog_queue queue)
+{
+    bool is_behind = x->backlog->n_late >= LATE_MIN;
+
+    for (unsigned i = 0; i <= queue; i++) {
+        is_behind = is_behind || !TAILQ_EMPTY(&x->backlog->queues[i]);
+    }
+    return is_behind || !has_capacity(x, queue);
+}
+
+bool backlog_is_long(const struct backlog *b)
+{
+    return client_table_count(b->clients) >= BACKLOG_LONG;
+}
+
+static void fill(struct backlogged *m, enum backlog_queue queue, const struct exchange_head *h)
+{
+    uint8_t *datagram = m->bytes + h->key.client.n;
+
+    *m = (struct backlogged){
+        .queue = queue,
+        .arrival = h->arrival,
+        .elapsed_ms = h->turn.elapsed_ms,
+        .key = { bytes_of(m->bytes, h->key.client.n), exchange_path_key(h).network },
+        .datagram = bytes_of(datagram, h->datagram.n),
+    };
+    memcpy(m->bytes, h->key.client.at, h->key.client.n);
+    memcpy(datagram, h->datagram.at, h->datagram.n);
+}
+
+struct backlogged *backlog_put(
+    struct backlog *b, enum backlog_queue queue, const struct exchange_head *h)
+{
+    size_t max = is_of_known(queue) ? b->bytes_max : b->bytes_max / 4 * 3;
+    size_t size = size_of(h->key, h->datagram);
+    struct backlogged *m = b->n_bytes + size > max ? NULL : malloc(size);
+    struct client_record *record =
+        m == NULL ? NULL : client_table_touch(b->clients, exchange_path_key(h), h->now);
+
+    if (record == NULL) {
+        free(m);
+        return NULL;
+    }
+
+    struct backlogged *earlier = (struct backlogged *)(uintptr_t)record->mark;
+
+    fill(m, queue, h);
+    if (earlier != NULL && earlier->queue == queue) {
+        TAILQ_INSERT_BEFORE(earlier, m, link);
+    } else {
+        TAILQ_INSERT_TAIL(&b->queues[queue], m, link);
+    }
+    if (earlier != NULL) {
+        take_out(b, earlier);
+        free(earlier);
+    }
+    record->mark = (uintptr_t)m;
+    b->n_bytes += size;
+    return m;
+}
+
+unsigned backlog_step(struct backlog *b)
+{
+    b->n_late = b->has_read ? b->n_late : 0;
+    b->has_read = false;
+    return b->n_late >= LATE_MIN ? STEP_BEHIND : STEP;
+}
+
+struct backlogged *backlog_take(struct exchanges *x, struct instant now, bool *ret_is_too_old)
+{
+    for (unsigned i = 0; i < BACKLOG_QUEUES; i++) {
+        struct backlogged *first = TAILQ_FIRST(&x->backlog->queues[i]);
+
+        *ret_is_too_old = first != NULL && now.ms - first->arrival.received.ms > BACKLOG_MS;
+        if (*ret_is_too_old || (first != NULL && has_capacity(x, i))) {
+            take_out(x->backlog, first);
+            client_table_remove(x->backlog->clients, first->key);
+            return first;
+        }
+    }
+    return NULL;
+}

@@ -1,0 +1,71 @@
+#include "server/dhcp/exchange/names.h"
+
+#include "base/check.h"
+#include "storage/lease/name.h"
+
+static struct bytes given_name(const struct client_name *client)
+{
+    return client->reservation == NULL ? bytes_of(NULL, 0) : client->reservation->hostname;
+}
+
+enum name_wish client_name_wish(
+    const struct client_name *client, uint8_t buffer[NAME_LABEL_MAX], struct bytes *ret_label)
+{
+    struct bytes name = client->has_fqdn && client->fqdn.n_raw > 0
+                            ? bytes_of(client->fqdn.raw, client->fqdn.n_raw)
+                            : text_of_octets(client->host_name);
+
+    *ret_label = bytes_of(NULL, 0);
+    if (client->has_fqdn && client->fqdn.wants_no_records) {
+        return NAME_WISH_NONE;
+    }
+    if (name.n == 0) {
+        return NAME_WISH_UNSET;
+    }
+    *ret_label = name_label(name, client->zone, buffer);
+    return NAME_WISH_NAME;
+}
+
+struct bytes client_name_for_offer(const struct client_name *client, struct name_buffer *buffer)
+{
+    struct bytes label = { .n = 0 };
+
+    if (given_name(client).n > 0) {
+        return name_label(given_name(client), client->zone, buffer->label);
+    }
+    (void)client_name_wish(client, buffer->label, &label);
+    return name_is_trusted(label) ? bytes_of(NULL, 0) : label;
+}
+
+struct bytes client_name_of_lease(
+    const struct store *s,
+    const struct result *result,
+    struct ip address,
+    struct name_buffer *buffer)
+{
+    struct name_row row;
+
+    if (result != NULL) {
+        return label_unpack(&result->name, buffer->label);
+    }
+    return name_table_of_address(store_names(s), ip_bytes(&address), &row) && row.state == NAME_LIVE
+               ? row.label
+               : bytes_of(NULL, 0);
+}
+
+struct bytes client_name_fqdn_option(
+    const struct client_name *client, struct bytes label, struct name_buffer *buffer)
+{
+    struct writer w = writer_of(buffer->fqdn, sizeof buffer->fqdn);
+
+    if (!client->has_fqdn) {
+        return bytes_of(NULL, 0);
+    }
+    if (label.n > 0) {
+        fqdn_answer_with_records(&client->fqdn, label, client->zone, &w);
+    } else {
+        fqdn_answer(&client->fqdn, given_name(client), &w);
+    }
+    ensure(!w.overrun);
+    return writer_done(&w);
+}

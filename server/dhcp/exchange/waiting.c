@@ -1,0 +1,167 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/err.h"
+#include "base/hash.h"
+#include "base/own.h"
+#include "server/dhcp/exchange/head.h"
+
+/* A hash table of suspended exchanges, keyed by client and verdict, with a fixed pool of slots. */
+
+DEFINE_SEEDED_BLOCK(waiting_table);
+
+static uint64_t hash_of(const struct waiting_table *t, const struct exchange_head *h)
+{
+    return hash64(h->key.client, t->seed ^ h->key.network) + (uint64_t)h->decision.verdict;
+}
+
+static struct waiting **bucket_of(struct waiting_table *t, uint64_t hash)
+{
+    return &t->buckets[hash & (EXCHANGE_BUCKETS - 1)];
+}
+
+static struct waiting *find_from(struct waiting *w, uint64_t hash, const struct exchange_head *h)
+{
+    for (; w != NULL; w = w->next) {
+        if (w->hash == hash && w->network == h->key.network &&
+            w->decision.verdict == h->decision.verdict &&
+            bytes_equal(bytes_of(w->client, w->n_client), h->key.client)) {
+            return w;
+        }
+    }
+    return NULL;
+}
+
+struct waiting *waiting_find(const struct waiting_table *t, const struct exchange_head *h)
+{
+    uint64_t hash = hash_of(t, h);
+
+    return find_from(t->buckets[hash & (EXCHANGE_BUCKETS - 1)], hash, h);
+}
+
+struct waiting *waiting_next(const struct waiting *w, const struct exchange_head *h)
+{
+    return find_from(w->next, w->hash, h);
+}
+
+/* Prefers a slot that was used before to a fresh one, so that few pages are touched. */
+static struct waiting *take_slot(struct waiting_table *t)
+{
+    struct waiting *w = t->free;
+
+    if (w != NULL) {
+        t->free = w->next;
+    } else if (t->n < EXCHANGES_MAX) {
+        w = &t->at[t->n]; /* the free list is empty: all slots before this one are taken */
+    }
+    return w;
+}
+
+static void keep_message(struct waiting *w, const struct exchange_head *h, uint8_t *buffer)
+{
+    w->arrival = h->arrival;
+    w->n_datagram = (uint16_t)h->datagram.n;
+    memcpy(buffer, h->datagram.at, h->datagram.n);
+}
+
+struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_head *h)
+{
+    bool is_unknown = !h->decision.is_known;
+    bool is_long = h->datagram.n > EXCHANGE_DATAGRAM_MAX;
+    uint8_t *buffer = is_long ? malloc(h->datagram.n) : NULL;
+    bool is_shut =
+        (is_long && buffer == NULL) || (is_unknown && t->n_unknown >= UNKNOWN_WAITING_MAX);
+    struct waiting *w = is_shut ? NULL : take_slot(t);
+
+    if (w == NULL) {
+        free(buffer);
+        return NULL;
+    }
+    w->long_datagram = buffer;
+    w->path = h->ingress.path;
+    w->copy = NULL;
+    w->is_copy = false;
+    w->growth = (struct room_growth){ .bytes = 0 };
+    w->is_unknown = is_unknown;
+    t->n_unknown += is_unknown;
+    require(h->key.client.n <= sizeof w->client);
+    w->began = h->now;
+    w->decision = h->decision;
+    w->elapsed_ms = h->turn.elapsed_ms;
+    w->hash = hash_of(t, h);
+    w->network = h->key.network;
+    w->n_client = (uint16_t)h->key.client.n;
+    memcpy(w->client, h->key.client.at, h->key.client.n);
+    keep_message(w, h, is_long ? buffer : w->datagram);
+    w->next = *bucket_of(t, w->hash);
+    *bucket_of(t, w->hash) = w;
+    t->n++;
+    return w;
+}
+
+void waiting_replace(struct waiting *w, const struct exchange_head *h)
+{
+    require(h->datagram.n <= sizeof w->datagram && w->long_datagram == NULL);
+    keep_message(w, h, w->datagram);
+}
+
+void waiting_add_copy(struct waiting_table *t, struct waiting *first, struct waiting *w)
+{
+    w->is_copy = true;
+    w->copy = first->copy;
+    first->copy = w;
+    t->n_copies++;
+}
+
+void waiting_take_copy(struct waiting_table *t, struct waiting *first)
+{
+    struct waiting *w = first->copy;
+
+    require(w->long_datagram == NULL && first->long_datagram == NULL);
+    first->arrival = w->arrival;
+    first->path = w->path;
+    first->elapsed_ms = w->elapsed_ms;
+    first->server_id = w->server_id;
+    first->joined_at = w->joined_at;
+    first->wants_other = w->wants_other;
+    first->n_datagram = w->n_datagram;
+    memcpy(first->datagram, w->datagram, w->n_datagram);
+    first->copy = w->copy;
+    waiting_end(t, w);
+}
+
+struct bytes waiting_datagram(const struct waiting *w)
+{
+    return bytes_of(w->long_datagram != NULL ? w->long_datagram : w->datagram, w->n_datagram);
+}
+
+void waiting_end(struct waiting_table *t, struct waiting *w)
+{
+    struct waiting **at = bucket_of(t, w->hash);
+
+    while (*at != w) {
+        at = &(*at)->next;
+    }
+    *at = w->next;
+    free(w->long_datagram);
+    w->next = t->free;
+    t->free = w;
+    t->n--;
+    t->n_unknown -= w->is_unknown;
+    t->n_copies -= w->is_copy;
+    t->growth[w->growth.kind] -= w->growth.bytes;
+}
+
+struct waiting *waiting_any(const struct waiting_table *t)
+{
+    unsigned i = 0;
+
+    if (t == NULL || t->n == 0) {
+        return NULL;
+    }
+    while (t->buckets[i] == NULL) {
+        i++;
+    }
+    return t->buckets[i];
+}

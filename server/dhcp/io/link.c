@@ -1,0 +1,333 @@
+#include "server/dhcp/io/link.h"
+
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <net/if_arp.h>
+#include <netinet/in.h>
+#include <netpacket/packet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/err.h"
+
+static struct ip4 ip4_of_sockaddr(const struct sockaddr *sa)
+{
+    struct sockaddr_in in = { .sin_family = AF_UNSPEC };
+
+    if (sa == NULL || sa->sa_family != AF_INET) {
+        return IP4_ANY;
+    }
+    memcpy(&in, sa, sizeof in);
+    return ip4_of(ntohl(in.sin_addr.s_addr));
+}
+
+/* Checks /sys; the alternatives need a netlink exchange. */
+static bool is_bridge_port(const char *name)
+{
+    char path[sizeof "/sys/class/net//brport" + IFNAMSIZ];
+
+    (void)snprintf(path, sizeof path, "/sys/class/net/%s/brport", name);
+    return access(path, F_OK) == 0;
+}
+
+static unsigned flags_of(int fd, const char name[IFNAMSIZ])
+{
+    struct ifreq request = { .ifr_ifindex = 0 };
+
+    memcpy(request.ifr_name, name, IFNAMSIZ);
+    return ioctl(fd, SIOCGIFFLAGS, &request) == 0 ? (unsigned short)request.ifr_flags : 0;
+}
+
+static bool is_up(unsigned flags)
+{
+    return (flags & (IFF_UP | IFF_RUNNING)) == (IFF_UP | IFF_RUNNING);
+}
+
+bool link_is_up(int fd, const char name[IFNAMSIZ])
+{
+    return is_up(flags_of(fd, name));
+}
+
+void link_read_interface(int fd, const char name[IFNAMSIZ], struct link_state *ret_link)
+{
+    struct ifreq request = { .ifr_ifindex = 0 };
+
+    memset(ret_link, 0, sizeof *ret_link);
+    memcpy(request.ifr_name, name, IFNAMSIZ);
+    if (name[0] == '\0' || ioctl(fd, SIOCGIFINDEX, &request) != 0) {
+        return;
+    }
+    ret_link->index = (unsigned)request.ifr_ifindex;
+    (void)ioctl(fd, SIOCGIFNAME, &request); /* addresses carry the primary name */
+    memcpy(ret_link->name, request.ifr_name, IFNAMSIZ);
+
+    unsigned flags = flags_of(fd, ret_link->name);
+
+    ret_link->is_up = is_up(flags);
+    ret_link->is_segment = (flags & (IFF_BROADCAST | IFF_NOARP)) == IFF_BROADCAST;
+    ret_link->mtu = ioctl(fd, SIOCGIFMTU, &request) == 0 && request.ifr_mtu > 0
+                        ? (unsigned)request.ifr_mtu
+                        : LINK_MTU_DEFAULT;
+    if (ioctl(fd, SIOCGIFHWADDR, &request) == 0) {
+        ret_link->is_ethernet = request.ifr_hwaddr.sa_family == ARPHRD_ETHER;
+        ret_link->is_tunnel = (flags & (IFF_BROADCAST | IFF_LOOPBACK)) == 0 &&
+                              request.ifr_hwaddr.sa_family != ARPHRD_PPP;
+        memcpy(ret_link->mac, request.ifr_hwaddr.sa_data, sizeof ret_link->mac);
+    }
+    ret_link->is_bridge_port = is_bridge_port(ret_link->name);
+}
+
+const char *link_problem(const char *name, const struct link_state *state)
+{
+    return strchr(name, ':') != NULL ? "it is the label of an address: name the interface, which "
+                                       "is before the colon"
+           : state->index == 0       ? "there is no such interface"
+           : state->is_bridge_port
+               ? "it is a port of a bridge, which gets all client traffic: name the bridge"
+               : NULL;
+}
+
+/* An address may carry a label ("eth0:1"); it belongs to the interface before the colon. */
+static bool is_of_interface(const char *label, const char *name)
+{
+    size_t n = strlen(name);
+
+    return n > 0 && strncmp(label, name, n) == 0 && (label[n] == '\0' || label[n] == ':');
+}
+
+/* Returns whether the address is a /32, like those that VRRP moves between hosts. */
+static bool is_host_address(const struct ifaddrs *a)
+{
+    return ip4_of_sockaddr(a->ifa_netmask).value == UINT32_MAX;
+}
+
+/* Stores the addresses of the interface @name (NULL: all) at @at, and returns how many. The /32
+ * addresses come last, even if the kernel lists them before the host's own. */
+static unsigned put_addresses(const struct ifaddrs *all, const char *name, struct ip4 *at)
+{
+    unsigned n = 0;
+
+    for (unsigned is_host = 0; is_host < 2; is_host++) {
+        for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+            struct ip4 address = ip4_of_sockaddr(a->ifa_addr);
+
+            if (!ip4_is_any(address) && is_host_address(a) == (is_host == 1) &&
+                (name == NULL || is_of_interface(a->ifa_name, name))) {
+                at[n++] = address;
+            }
+        }
+    }
+    return n;
+}
+
+static unsigned count_addresses(
+    const struct ifaddrs *all, const char *name, bool only_host_addresses)
+{
+    unsigned n = 0;
+
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        n += !ip4_is_any(ip4_of_sockaddr(a->ifa_addr)) &&
+             (!only_host_addresses || is_host_address(a)) &&
+             (name == NULL || is_of_interface(a->ifa_name, name));
+    }
+    return n;
+}
+
+/* Reads the addresses into one array: all of the host's, then those of each link. */
+static int read_addresses(
+    const struct ifaddrs *all, unsigned n, struct link_state *links, struct own_addresses *ret_own)
+{
+    size_t n_all = count_addresses(all, NULL, false);
+    struct ip4 *at = NULL;
+
+    for (unsigned i = 0; i < n; i++) {
+        links[i].n_addresses = count_addresses(all, links[i].name, false);
+        n_all += links[i].n_addresses;
+    }
+    ret_own->list = calloc(n_all + 1, sizeof *ret_own->list);
+    if (ret_own->list == NULL) {
+        return ERR_NOMEM;
+    }
+    ret_own->n = put_addresses(all, NULL, ret_own->list);
+    at = ret_own->list + ret_own->n;
+    for (unsigned i = 0; i < n; i++) {
+        links[i].addresses = at;
+        at += put_addresses(all, links[i].name, at);
+        links[i].n_host_addresses = count_addresses(all, links[i].name, true);
+    }
+    return 0;
+}
+
+static void add_mac(struct own_addresses *own, const uint8_t *mac)
+{
+    for (unsigned i = 0; i < own->n_macs; i++) {
+        if (memcmp(own->macs[i], mac, MAC_SIZE) == 0) {
+            return;
+        }
+    }
+    if (own->n_macs < GOSSIP_MACS_MAX) {
+        memcpy(own->macs[own->n_macs++], mac, MAC_SIZE);
+    }
+}
+
+static void add_mac_of(struct own_addresses *own, const struct ifaddrs *packet)
+{
+    struct sockaddr_ll of;
+
+    memcpy(&of, packet->ifa_addr, sizeof of);
+    if (of.sll_hatype == ARPHRD_ETHER && of.sll_halen == MAC_SIZE) {
+        add_mac(own, of.sll_addr);
+    }
+}
+
+static bool is_packet(const struct ifaddrs *a)
+{
+    return a->ifa_addr != NULL && a->ifa_addr->sa_family == AF_PACKET;
+}
+
+/*
+ * Collects the MAC addresses that may answer ARP for this host: of any interface with an address,
+ * and of each slave of a bond. The links come first, because the interfaces of containers come and
+ * go.
+ */
+static void read_macs(
+    const struct ifaddrs *all,
+    unsigned n,
+    const struct link_state *links,
+    struct own_addresses *ret_own)
+{
+    for (unsigned i = 0; i < n; i++) {
+        if (links[i].is_ethernet) {
+            add_mac(ret_own, links[i].mac);
+        }
+    }
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        if (is_packet(a) && (a->ifa_flags & IFF_SLAVE) != 0) {
+            add_mac_of(ret_own, a);
+        }
+        for (const struct ifaddrs *p = ip4_is_any(ip4_of_sockaddr(a->ifa_addr)) ? NULL : all;
+             p != NULL;
+             p = p->ifa_next) {
+            if (is_packet(p) && is_of_interface(a->ifa_name, p->ifa_name)) {
+                add_mac_of(ret_own, p);
+            }
+        }
+    }
+}
+
+int link_read(
+    const char (*names)[IFNAMSIZ],
+    unsigned n,
+    struct link_state *ret_links,
+    struct own_addresses *ret_own)
+{
+    struct ifaddrs *all = NULL;
+    int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    int r = ERR_IO;
+
+    *ret_own = (struct own_addresses){ 0 };
+    if (fd >= 0 && getifaddrs(&all) == 0) {
+        for (unsigned i = 0; i < n; i++) {
+            link_read_interface(fd, names[i], &ret_links[i]);
+        }
+        r = read_addresses(all, n, ret_links, ret_own);
+        read_macs(all, n, ret_links, ret_own);
+        freeifaddrs(all);
+    }
+    (void)close(fd);
+    return r;
+}
+
+_Static_assert(IFNAMSIZ == INTERFACE_NAME_MAX, "names are copied whole");
+_Static_assert((int)ASSIGNED_MAX <= (int)INTERFACE_ADDRESSES_MAX, "all that are listed have room");
+
+static struct interface_address interface_address_of(const struct link_state *link, uint8_t length)
+{
+    struct interface_address a = {
+        .index = link->index,
+        .is_up = link->is_up,
+        .is_segment = link->is_segment && !link->is_bridge_port,
+        .is_tunnel = link->is_tunnel,
+        .length = length,
+    };
+
+    memcpy(a.interface, link->name, IFNAMSIZ);
+    return a;
+}
+
+/* Lists none if the kernel has no IPv6. */
+static void read_addresses6(struct addresses *kernel, int fd, struct interface_addresses *all)
+{
+    struct own_address6 *list = NULL;
+    unsigned n = 0;
+
+    all->n6 = 0;
+    if (addresses_list6(kernel, &list, &n) != 0) {
+        return;
+    }
+    for (unsigned i = 0; i < n && all->n6 < INTERFACE_ADDRESSES_MAX; i++) {
+        struct interface_address *a = &all->at6[all->n6];
+        struct link_state link = { .index = 0 };
+
+        if (!ip6_is_link_local(list[i].address)) {
+            link_read_interface(fd, list[i].interface, &link);
+        }
+        if (link.index == list[i].index) {
+            *a = interface_address_of(&link, list[i].length);
+            a->address6 = list[i].address;
+            all->n6++;
+        }
+    }
+    free(list);
+}
+
+int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses)
+{
+    struct assigned list[ASSIGNED_MAX];
+    struct link_state link = { .index = 0 };
+    unsigned n = 0;
+    int fd =
+        addresses_list(kernel, list, &n) == 0 ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+
+    if (fd < 0) {
+        return ERR_IO;
+    }
+    ret_addresses->n = 0;
+    for (const struct assigned *as = list; as < list + n; as++) {
+        struct ifreq request = { .ifr_ifindex = (int)as->index };
+        struct interface_address *a = &ret_addresses->at[ret_addresses->n];
+
+        if (link.index != as->index && ioctl(fd, SIOCGIFNAME, &request) == 0) {
+            link_read_interface(fd, request.ifr_name, &link);
+        }
+        if (link.index == as->index) { /* else it was just removed */
+            *a = interface_address_of(&link, as->length);
+            a->is_leased = as->is_leased;
+            a->address = as->address;
+            ret_addresses->n++;
+        }
+    }
+    read_addresses6(kernel, fd, ret_addresses);
+    (void)close(fd);
+    return 0;
+}
+
+void own_addresses_free(struct own_addresses *own)
+{
+    free(own->list);
+    *own = (struct own_addresses){ 0 };
+}
+
+bool own_addresses_contain(const struct own_addresses *own, struct ip4 address)
+{
+    for (unsigned i = 0; i < own->n; i++) {
+        if (ip4_equal(own->list[i], address)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,82 @@
+#include "server/dhcp/policy/failover/holder.h"
+
+#include "server/dhcp/policy/failover/order.h"
+
+/* Returns whether node @a is preferred to node @b. */
+static bool is_before(const struct network *network, uint32_t a, uint32_t b)
+{
+    const uint32_t of_a = order_threshold(network, a), of_b = order_threshold(network, b);
+
+    return of_a != of_b ? of_a < of_b : a < b;
+}
+
+/* Returns the preferred holder, or NULL if no node can take the address. */
+static const struct serving_node *first_of(
+    const struct network *network, const struct serving_view *view)
+{
+    const struct serving_node *first = NULL;
+
+    for (unsigned i = 0; i < view->n; i++) {
+        const struct serving_node *n = &view->nodes[i];
+
+        if (!n->is_serving || n->cannot_hold_service) {
+            continue;
+        }
+        if (first == NULL || is_before(network, n->node, first->node)) {
+            first = n;
+        }
+    }
+    return first;
+}
+
+uint32_t holder_of(const struct network *network, const struct serving_view *view)
+{
+    const struct serving_node *first = first_of(network, view);
+
+    return first == NULL ? 0 : first->node;
+}
+
+static bool has_heir(const struct network *network, const struct serving_view *view)
+{
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        if (n->is_serving && n->holds_service && is_before(network, n->node, view->self)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool holder_is_me(const struct network *network, const struct serving_view *view, bool has_it)
+{
+    const struct serving_node *first = first_of(network, view);
+
+    if (!view->has_majority && order_serves_alone(network, view) &&
+        !order_may_have_other_side(view)) {
+        return has_it || (view->is_losing_quorum && !holder_is_other(view)); /* the last of two */
+    }
+    if (first == NULL || !view->has_majority) {
+        return false;
+    }
+    return first->is_self || (has_it && order_has(view, view->self) && !has_heir(network, view));
+}
+
+bool holder_has_rival(const struct network *network, const struct serving_view *view)
+{
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        if (n->is_indirect && n->holds_service &&
+            (n->is_unaware || is_before(network, n->node, view->self))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool holder_is_other(const struct serving_view *view)
+{
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        if (!n->is_self && n->holds_service) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,95 @@
+#include "server/dhcp/policy/failover/observed.h"
+
+#include <stdlib.h>
+
+#include "base/err.h"
+
+/* In a record, `count` is 1 once the client has selected an offer,
+ * and `mark` is the time of that. */
+struct observed {
+    struct client_table *table;
+};
+
+int observed_new(struct observed **ret_observed, unsigned max, uint64_t seed)
+{
+    struct observed *o = calloc(1, sizeof *o);
+    int r = o == NULL ? ERR_NOMEM : client_table_new(&o->table, max, seed);
+
+    if (r != 0) {
+        observed_free(o);
+        return r;
+    }
+    *ret_observed = o;
+    return 0;
+}
+
+struct observed *observed_free(struct observed *o)
+{
+    if (o != NULL) {
+        o->table = client_table_free(o->table);
+        free(o);
+    }
+    return NULL;
+}
+
+static bool is_over(const struct client_record *record, struct observed_moment moment)
+{
+    return !instant_before(moment.last_committed, record->since_cluster) ||
+           !instant_before(moment.now, instant_add_ms(record->touched, OBSERVED_QUIET_MS));
+}
+
+int64_t observed_note(struct observed *o, struct client_key key, struct observed_moment moment)
+{
+    struct client_record *record = client_table_find(o->table, key);
+    bool begins = record == NULL || is_over(record, moment);
+
+    if (record == NULL) {
+        record = client_table_touch(o->table, key, moment.now);
+    } else {
+        client_table_renew(o->table, record, moment.now);
+    }
+    if (record == NULL) {
+        return 0;
+    }
+    if (begins) {
+        record->since = moment.now;
+        record->since_cluster = moment.cluster_time;
+    }
+    if (begins || moment.step == OBSERVED_DISCOVER) {
+        record->count = 0;
+    }
+    if (moment.step == OBSERVED_SELECTING && record->count == 0) {
+        record->count = 1;
+        record->mark = (uint64_t)moment.now.ms;
+    }
+    return moment.now.ms - record->since.ms;
+}
+
+int64_t observed_age(const struct observed *o, struct client_key key, struct instant now)
+{
+    const struct client_record *record = client_table_find(o->table, key);
+
+    return record == NULL ? 0 : now.ms - record->since.ms;
+}
+
+int64_t observed_choosing(const struct observed *o, struct client_key key, struct instant now)
+{
+    const struct client_record *record = client_table_find(o->table, key);
+
+    return record == NULL || record->count == 0 ? 0 : now.ms - (int64_t)record->mark;
+}
+
+void observed_remove(struct observed *o, struct client_key key)
+{
+    client_table_remove(o->table, key);
+}
+
+void observed_tick(struct observed *o, struct instant now)
+{
+    client_table_forget(o->table, instant_add_ms(now, 1 - OBSERVED_QUIET_MS));
+}
+
+unsigned observed_count(const struct observed *o)
+{
+    return client_table_count(o->table);
+}

@@ -1,0 +1,81 @@
+#include "server/dhcp/policy/headroom.h"
+
+#include "storage/lease/hold.h"
+
+bool headroom_knows(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return facts->is_known && t->state == LEASE_BOUND && !facts->has_given_up &&
+           !instant_before(t->renewed_at, facts->since);
+}
+
+static bool may_use_marked(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return facts->is_signed_on && run_may_use(facts->away_since, t);
+}
+
+bool headroom_serves(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return facts->serves && may_use_marked(facts, t) && lease_period_is_open(t) &&
+           (facts->is_known || lease_period_is_lasting(t));
+}
+
+static bool has_no_end(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return facts->is_lasting && lease_period_is_lasting(t) && lease_period_is_open(t);
+}
+
+/* Returns the time beyond which no renewal without quorum may last. */
+static struct instant deadline_of(const struct lease_period *t)
+{
+    int64_t whole_ms = t->held_until.ms - t->renewed_at.ms;
+
+    if (lease_period_is_idle(t)) { /* a standing hold may have been extended for years */
+        whole_ms = hold_standing_time((struct seconds){ 0 }).value * INT64_C(1000);
+    }
+    return instant_add_ms(t->held_until, -(HEADROOM_MARGIN_MS + whole_ms / HEADROOM_DOUBT));
+}
+
+struct seconds headroom_left(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return instant_seconds_until(deadline_of(t), facts->latest);
+}
+
+static struct seconds shorter(struct seconds a, struct seconds b)
+{
+    return a.value < b.value ? a : b;
+}
+
+struct seconds headroom_lease(
+    const struct headroom_facts *facts, const struct lease_period *t, struct seconds wanted)
+{
+    if (lease_period_is_marked(t)) {
+        wanted =
+            may_use_marked(facts, t) ? shorter(wanted, hold_lease_max()) : (struct seconds){ 0 };
+    }
+    return has_no_end(facts, t) ? wanted : shorter(wanted, headroom_left(facts, t));
+}
+
+struct instant headroom_last_expiry(
+    const struct headroom_facts *facts, const struct lease_period *t)
+{
+    const bool renews =
+        headroom_knows(facts, t) && (may_use_marked(facts, t) || !lease_period_is_marked(t));
+
+    if (has_no_end(facts, t)) {
+        return INSTANT_NEVER;
+    }
+    return renews || headroom_serves(facts, t) ? instant_max(t->expires_at, deadline_of(t))
+                                               : t->expires_at;
+}
+
+bool headroom_is_sure(
+    const struct headroom_facts *facts, enum request_kind kind, const struct lease *row)
+{
+    return headroom_knows(facts, &row->period) &&
+           (kind == REQUEST_RENEWING || kind == REQUEST_REBINDING);
+}
+
+struct seconds headroom_of_lease(const struct headroom_facts *facts, const struct lease *row)
+{
+    return headroom_left(facts, &row->period);
+}

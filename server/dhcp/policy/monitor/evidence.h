@@ -1,0 +1,131 @@
+#ifndef SERVER_POLICY_MONITOR_EVIDENCE_H
+#define SERVER_POLICY_MONITOR_EVIDENCE_H
+
+#include "base/instant.h"
+#include "base/ip.h"
+#include "proto/peer.h"
+
+/*
+ * What the traffic of clients has shown about each node: whether their requests reach it, and
+ * whether its replies reach them. The verdict rests on this; the choice of who answers does not.
+ *
+ * A path is the way to a network's clients of one family: its link, or one relay. Any node records
+ * what it learns about any other, and gossips the path. The newest record wins. So the last node
+ * knows which relays miss it, and a restarted one gets its past back. Silence changes nothing.
+ *
+ * Soft state. Pure; its clock is the cluster time of the last evidence_tick().
+ */
+struct evidence;
+
+enum {
+    EVIDENCE_PATHS_MAX = 8192,
+    EVIDENCE_PATHS_OF_NETWORK = 32, /* in one family */
+    EVIDENCE_RETIRED_MS = 3600000,  /* a relay that is silent for this long, while others are not */
+    EVIDENCE_SHARED_MS = 60000,     /* until a relay no longer counts as sending to a virtual IP */
+    EVIDENCE_LOST_MS = 900000,      /* lost replies expire, since a standby cannot disprove them */
+    EVIDENCE_IGNORED_OFFERS = 3,    /* after this many, a client counts as not getting them */
+    EVIDENCE_IGNORING_CLIENTS = 3,  /* this many such clients in a row suggest lost replies */
+    EVIDENCE_CLIENTS = 8,           /* whose offers are followed at a time, on each path */
+    EVIDENCE_LATE_MS = 1500,        /* a peer that was only late is back within this time */
+};
+
+enum evidence_aspect { ASPECT_REQUESTS, ASPECT_REPLIES, ASPECT_FIREWALL, ASPECT_ROUTE };
+
+/* The sum of all aspects, from the best to the worst. */
+enum seen {
+    SEEN_ANSWERED, /* a client has accepted the node's offer */
+    SEEN_HEARD,
+    SEEN_NOTHING,
+    SEEN_MISSED_ONE, /* the doubts begin here */
+    SEEN_IGNORED_ONCE,
+    SEEN_NO_ROUTE,     /* a router that answers ARP for the relay makes up for that */
+    SEEN_REPLIES_LOST, /* a few broken clients look the same */
+    SEEN_MISSED,       /* the faults begin here */
+    SEEN_BLOCKED,
+    SEEN_KINDS,
+};
+
+static inline bool seen_is_fault(enum seen s)
+{
+    return s >= SEEN_MISSED;
+}
+
+struct path_key {
+    struct bytes network; /* its name */
+    bool is_ipv6;
+    struct ip relay; /* IP_NONE: the link */
+};
+
+struct path {
+    struct path_key key;
+    struct ip destination; /* the address of some node to which the relay sends */
+
+    /* For the owner, and not gossiped. */
+    uint64_t source;            /* of reachability.h; 0: this process has received nothing */
+    struct bytes link;          /* the network of the link on which its last request arrived */
+    bool has_own_marks;         /* see server/dhcp/exchange/evidence.c */
+    struct instant received_at; /* monotonic */
+};
+
+int evidence_new(struct evidence **ret_evidence);
+struct evidence *evidence_free(struct evidence *e);
+
+/* Finds or adds a path. Returns NULL if there is no room. */
+struct path *evidence_path(struct evidence *e, const struct path_key *key);
+
+/* Returns path number @i of all, or NULL beyond the last. */
+struct path *evidence_at(const struct evidence *e, unsigned i);
+
+/* Frees path number @i, whose place the last one takes. */
+void evidence_forget(struct evidence *e, unsigned i);
+
+/* Lists the paths of a network that are not retired. Returns their number. */
+unsigned evidence_paths_of(
+    const struct evidence *e,
+    struct bytes network,
+    bool is_ipv6,
+    const struct path *ret_paths[EVIDENCE_PATHS_OF_NETWORK]);
+
+/* Records that @node has received a request of the client with the hash @client. @is_shared: it
+ * went to an address that moves between the nodes, so the others need not get it. Returns the
+ * number of the network's paths that are not retired. */
+unsigned evidence_heard(
+    const struct evidence *e, struct path *p, uint32_t node, uint64_t client, bool is_shared);
+
+/* Record that @node has sent an offer to @client, and that it has granted the request which
+ * followed. @n_skipped peers with the same server identifier did not count as serving. */
+void evidence_offered(
+    const struct evidence *e, struct path *p, uint32_t node, uint64_t client, unsigned n_skipped);
+void evidence_granted(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
+
+/* A skipped peer may just have been late, and the client may have taken its offer. So such a grant
+ * counts only if as many are still skipped EVIDENCE_LATE_MS later. Call this regularly. */
+void evidence_still_skipped(
+    const struct evidence *e, struct path *p, uint32_t node, unsigned n_skipped);
+
+/* Records that @client has selected another server, whose request this node may yet take over. */
+void evidence_passed_over(struct path *p, uint64_t client);
+
+/* Records any other observation. A doubt does not replace a fault. */
+void evidence_note(
+    const struct evidence *e,
+    struct path *p,
+    uint32_t node,
+    enum evidence_aspect aspect,
+    enum evidence_grade grade);
+
+enum seen evidence_seen(const struct evidence *e, const struct path *p, uint32_t node);
+
+/* Returns whether the relay @p misses @node, which hears the same clients on their link. Other
+ * clients on the link prove nothing: a Wi-Fi controller may relay its own, and not bridge them. */
+bool evidence_needs_no_relay(const struct evidence *e, const struct path *p, uint32_t node);
+
+/* Sets the clock, and selects the paths for the next status messages: those that have changed, and
+ * others in rotation. @now is monotonic. */
+void evidence_tick(struct evidence *e, struct instant cluster_time, struct instant now);
+
+/* *@ret_gossip then points into @e. */
+void evidence_gossip_fill(struct evidence *e, struct gossip *ret_gossip);
+void evidence_gossip_received(struct evidence *e, const struct path_report *report);
+
+#endif

@@ -1,0 +1,67 @@
+#ifndef SERVER_POLICY_PROBE_OPS_H
+#define SERVER_POLICY_PROBE_OPS_H
+
+#include "base/ip.h"
+#include "proto/dhcp/message.h"
+
+/*
+ * An asynchronous probe (ARP, ICMP or Neighbor Discovery) of whether an address is in use.
+ *
+ * The caller embeds struct probe in its own state and starts it through struct exchange_ops;
+ * server/dhcp/io/neighbour and the simulator implement it. `done` is called exactly once, never
+ * from within the starting call, and not after cancellation.
+ */
+enum { PROBES_MAX = 64 }; /* concurrent probes; further addresses are offered unprobed */
+
+enum probe_kind {
+    PROBE_NONE,
+    PROBE_ARP,   /* an RFC 5227 probe on the client's link */
+    PROBE_ICMP,  /* an ICMP echo request, routed normally */
+    PROBE_ND,    /* a Neighbor Solicitation on the link (RFC 4861 7.2.2) */
+    PROBE_ICMP6, /* an ICMPv6 echo request; also a solicitation if on-link */
+};
+
+/* How to probe the holder of an IPv6 lease (handover6.h). */
+struct holder_probe6 {
+    enum probe_kind kind; /* PROBE_ND or PROBE_ICMP6; PROBE_NONE if there is no usable target */
+    struct ip6 target;
+    struct ip6 control; /* must answer for silence to count: the client, or its relay; may be :: */
+};
+
+struct probe_result {
+    bool is_in_use;
+    bool was_cut;             /* the link went down meanwhile, so silence proves nothing */
+    bool is_inconclusive;     /* a request could not be sent, or `control` did not answer either */
+    struct hardware hardware; /* the responder's MAC address; n == 0 if unknown */
+};
+
+struct probe {
+    struct ip4 address;
+    struct ip6 address6; /* used instead of `address` for PROBE_ND and PROBE_ICMP6 */
+    struct ip control;   /* optional live host, probed too to show that probes get through */
+    enum probe_kind kind;
+    bool skips_own;    /* ARP and ND: only another host counts, even if this one has the address */
+    unsigned wait_ms;  /* without an answer in this time, the address is unused */
+    unsigned every_ms; /* retransmission interval */
+    void (*done)(struct probe *p, const struct probe_result *result);
+    void *data;
+};
+
+/* Sets the kind, target and control of @p from @how. */
+static inline void probe_aim6(struct probe *p, const struct holder_probe6 *how)
+{
+    p->kind = how->kind;
+    p->address6 = how->target;
+    p->control = ip6_is_any(how->control) ? IP_NONE : ip_of6(how->control);
+}
+
+/* Returns the retransmission interval for probing a lease's holder. It is short, so that lost
+ * frames are not mistaken for an absent holder. */
+static inline unsigned probe_interval_for_holder(unsigned wait_ms)
+{
+    enum { REQUESTS_MAX = 16, INTERVAL_MIN_MS = 40 };
+
+    return wait_ms / REQUESTS_MAX > INTERVAL_MIN_MS ? wait_ms / REQUESTS_MAX : INTERVAL_MIN_MS;
+}
+
+#endif

@@ -1,0 +1,170 @@
+#include "server/dhcp/policy/v4/address_status.h"
+
+#include "proto/dhcp/client_id.h"
+#include "server/dhcp/policy/v4/doubt.h"
+#include "server/dhcp/policy/v4/pick.h"
+#include "storage/lease/hand_over.h"
+#include "storage/lease/hold.h"
+#include "storage/lease/limit.h"
+
+/* Returns whether the client may get the address if a probe shows that its holder is gone. */
+static bool may_take_over(
+    const struct decide_facts *f, const struct address_status *s, const struct lease_client *client)
+{
+    if (f->level < LEVEL_OF_SAME_MAC || !s->is_held || s->is_clients || s->is_reserved_for_other) {
+        return false;
+    }
+    if (s->row.state == LEASE_DECLINED) {
+        return !lease_period_is_marked(&s->row.period);
+    }
+    if (s->has_new_id ||
+        (f->level >= LEVEL_OF_NEW_MAC && hand_over_is_to_new_mac(&s->row, client, f->now))) {
+        return true;
+    }
+    return s->is_reserved_for_client ? hand_over_is_possible(f->map, &s->row, f->now)
+                                     : limit_hands_over(f->map, f->leases, &s->row, client, f->now);
+}
+
+/*
+ * Returns whether the client itself holds @row under another identifier, so that it would answer a
+ * probe. That is the case under `match-client-id: no`; when it renews a lease made under that
+ * setting; and when it names an imported lease, whose server may have stored no identifier.
+ */
+static bool is_holder_itself(const struct decide_facts *f, const struct lease *row)
+{
+    const enum request_kind kind = f->request->kind;
+    const struct bytes of_mac = client_id_of_hardware(&f->request->message->header.hardware);
+
+    if (f->scope->network->ignores_client_id) {
+        return true;
+    }
+    if (!bytes_equal(row->client_key, of_mac) || kind == REQUEST_DISCOVER ||
+        kind == REQUEST_SELECTING) {
+        return false;
+    }
+    return kind == REQUEST_RENEWING || kind == REQUEST_REBINDING || ip4_is_any(row->server_id);
+}
+
+/* Spare addresses that a backup shows as closed went to the next clients. So after a restore, one
+ * that wakes has them too, unless another host answers the probe. */
+static bool may_adopt(const struct decide_facts *f)
+{
+    const enum request_kind kind = f->request->kind;
+
+    return kind == REQUEST_RENEWING || kind == REQUEST_REBINDING ||
+           (kind == REQUEST_INIT_REBOOT && f->is_just_restored);
+}
+
+struct address_status address_status_of(const struct decide_facts *f, struct ip4 address)
+{
+    const enum request_kind kind = f->request->kind;
+    struct address_status s = { .address = address };
+    struct lease_client client = decide_client(f);
+    const struct reservation *reservation = network_map_reservation_of_address(f->map, address);
+
+    s.subnet = scope_subnet_of(f->scope, f->map, address);
+    s.pool = s.subnet == NULL ? NULL : subnet_pool_of(s.subnet, address);
+    s.has_row = lease_table_find(f->leases, address, &s.row);
+    s.has_found_client = s.has_row && (hand_over_is_to_host_found(&s.row, &client) ||
+                                       doubt_has_pinged_client(f, &s.row));
+    s.is_adopted = s.has_row && may_adopt(f) && hold_is_orphan(&s.row.period);
+    s.is_awaited =
+        s.has_row &&
+        hold_awaits(
+            &s.row.period, s.row.client_key, (struct hold_host){ .mac = client.hw_address });
+    s.is_held = s.has_row && lease_is_held(&s.row, f->now) && !s.has_found_client &&
+                !s.is_adopted && !s.is_awaited;
+    if (reservation != NULL && s.subnet != NULL) {
+        bool is_mine = reservation == decide_reservation(f->map, s.subnet, f->request);
+
+        s.is_reserved_for_client = is_mine;
+        s.is_reserved_for_other = !is_mine;
+    }
+    client.has_reserved = s.is_reserved_for_client;
+    s.is_clients = s.has_row && lease_is_of(&s.row, &client);
+    s.has_new_mac = s.has_row && !s.is_clients && !lease_period_is_set_aside(&s.row.period) &&
+                    bytes_equal(s.row.client_key, client.key);
+    s.has_new_id = s.is_clients && hand_over_is_to_new_id(&s.row, &client, f->now);
+    s.is_clients = s.is_clients && (!s.has_new_id || is_holder_itself(f, &s.row));
+    s.may_return = s.is_clients && kind == REQUEST_SELECTING && lease_returns_to(&s.row, &client);
+    s.may_take_over = may_take_over(f, &s, &client);
+    return s;
+}
+
+static bool is_quarantined(const struct address_status *s)
+{
+    return s->is_held && s->row.state == LEASE_DECLINED;
+}
+
+/* Returns whether an operator has revoked the lease; it is then not extended. */
+static bool is_revoked(const struct address_status *s)
+{
+    return s->is_held && s->row.state == LEASE_REVOKED && !s->may_return;
+}
+
+/* Returns whether a router, server or node has the address.
+ * A client that already holds it keeps it. */
+static bool is_owned(const struct decide_facts *f, const struct address_status *s)
+{
+    bool has_it = s->is_clients && s->is_held;
+
+    return !s->is_reserved_for_client && !has_it &&
+           (network_map_is_named(f->map, s->address) || pick_is_kept(f, s->address, KEPT_BY_OWNER));
+}
+
+/* Returns whether the client has replaced the holder of its reserved address. Only a DISCOVER leads
+ * to the probe, so the client has to give up the address that it has got meanwhile. */
+static bool may_succeed_host(const struct decide_facts *f)
+{
+    struct allocation reserved;
+    struct lease row;
+
+    return f->request->kind != REQUEST_SELECTING && !f->is_alone && pick_own(f, &reserved) == 0 &&
+           lease_table_find(f->leases, reserved.address, &row) &&
+           hold_is_replaced(&row.period, f->now);
+}
+
+/* Returns whether another free address in the network is reserved for the
+ * client (RFC.md rule 54). */
+static bool is_reserved_elsewhere(const struct decide_facts *f, const struct address_status *s)
+{
+    struct allocation reserved;
+
+    return !s->is_reserved_for_client && (pick_reserved(f, &reserved) == 0 || may_succeed_host(f));
+}
+
+bool address_status_is_refused(
+    const struct decide_facts *f, const struct address_status *s, enum reason *ret_reason)
+{
+    bool is_out_of_use = s->may_take_over && hand_over_is_due(&s->row, f->probed_stamp);
+
+    if (s->subnet == NULL) {
+        *ret_reason = REASON_WRONG_NETWORK;
+    } else if (network_map_is_address_blocked(f->map, s->address)) {
+        *ret_reason = REASON_BLOCKED;
+    } else if (s->is_reserved_for_other) {
+        *ret_reason = REASON_RESERVED_FOR_OTHER;
+    } else if ((is_quarantined(s) && !is_out_of_use) || doubt_is_usurped(f, s->address)) {
+        *ret_reason = REASON_IN_QUARANTINE;
+    } else if (s->is_held && !s->is_clients && !is_out_of_use) {
+        *ret_reason = REASON_LEASED_TO_OTHER;
+    } else if (is_revoked(s)) {
+        *ret_reason = REASON_REVOKED;
+    } else if (!s->is_reserved_for_client && s->pool == NULL) {
+        *ret_reason = REASON_NOT_IN_POOL;
+    } else if (!s->is_reserved_for_client && !pool_admits(s->pool, &f->classes)) {
+        *ret_reason = REASON_OTHER_CLASS;
+    } else if (is_owned(f, s)) {
+        *ret_reason = REASON_OWNED;
+    } else if (is_reserved_elsewhere(f, s)) {
+        *ret_reason = REASON_MOVED;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+bool address_status_has_claim(const struct address_status *s)
+{
+    return s->is_clients || s->is_reserved_for_client || s->is_adopted;
+}

@@ -1,0 +1,35 @@
+#ifndef SERVER_POLICY_V4_ADDRESS_STATUS_H
+#define SERVER_POLICY_V4_ADDRESS_STATUS_H
+
+#include "server/dhcp/policy/v4/decide.h"
+
+/* What the settings and the lease table say about one address for one client. Used by decide.c. */
+struct address_status {
+    struct ip4 address;
+    const struct subnet *subnet; /* NULL: not in the client's network */
+    const struct pool *pool;     /* NULL: in no pool */
+    bool has_row, is_held;
+    bool is_clients;       /* the lease row belongs to this client */
+    bool has_new_mac;      /* the row has its client identifier but another MAC address */
+    bool has_new_id;       /* held with its MAC address but another client identifier */
+    bool has_found_client; /* in quarantine because of this client, against which it is not held */
+    bool is_adopted;       /* it renews a spare address of a replaced cluster, and so has it */
+    bool is_awaited;       /* a vacant hold keeps it for this host, against which it is not held */
+    bool may_return;       /* its reserved address, which it asks for anew after a revocation */
+    bool is_reserved_for_client, is_reserved_for_other;
+    bool may_take_over; /* the holder may be the same host, so a probe can permit a handover */
+    struct lease row;
+};
+
+/* Looks up @address for the client of @f. */
+struct address_status address_status_of(const struct decide_facts *f, struct ip4 address);
+
+/* Returns whether there is evidence that the client must not have the address;
+ * sets *@ret_reason. */
+bool address_status_is_refused(
+    const struct decide_facts *f, const struct address_status *s, enum reason *ret_reason);
+
+/* Returns whether the client has, last had, or has reserved the address. */
+bool address_status_has_claim(const struct address_status *s);
+
+#endif

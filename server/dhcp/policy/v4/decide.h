@@ -1,0 +1,97 @@
+#ifndef SERVER_POLICY_V4_DECIDE_H
+#define SERVER_POLICY_V4_DECIDE_H
+
+#include "server/dhcp/policy/headroom.h"
+#include "server/dhcp/policy/loans.h"
+#include "server/dhcp/policy/v4/responder.h"
+#include "server/dhcp/policy/v4/scope.h"
+#include "storage/lease/table.h"
+
+/*
+ * Decides the answer to a DHCPv4 request that this node is to answer (RFC 2131 4.3.1 to 4.3.5).
+ *
+ * Pure. The decision rests on the given leases, which may lag; the log checks every binding again.
+ * It is called only after failover (responder.h) has accepted the message. Either this node has
+ * quorum and has caught up, or it has none and serves only INFORM, and leases within the time for
+ * which an address is already committed (its hold; in_hold.h).
+ */
+enum {
+    /* A REQUEST this soon after its commit is a retransmission (RFC.md rules 51, 55). */
+    DECIDE_REPEAT_MS = 1000,
+};
+
+/* Reasons, known only to this node's soft state, why an address is unavailable to a client. */
+enum keeper {
+    KEPT_BY_OFFER = 1,     /* offered to another client, or found in use */
+    KEPT_BY_NEW_OFFER = 2, /* the same, ignoring offers older than OFFERS_TAKEN_MS */
+    KEPT_BY_OWNER = 4,     /* belongs to a node or a relay, even if that is down */
+    KEPT_BY_USE = 8,       /* a probe found a host that does not hold it */
+};
+
+struct decide_facts {
+    const struct request *request;
+    const struct scope *scope;
+    const struct network_map *map;
+    const struct lease_table *leases;
+    unsigned level;       /* feature level, which determines how clients are identified */
+    struct instant now;   /* cluster time */
+    int64_t elapsed_ms;   /* how long the client has waited */
+    struct ip4 server_id; /* option 54 of the reply */
+    struct order_share share;
+    bool is_alone; /* this node has no quorum */
+    struct headroom_facts headroom;
+    bool is_losing_quorum; /* a Bind would probably get no result */
+    struct lender lender;
+    bool saves_room;             /* addresses that have a row are preferred (storage/room.h) */
+    bool lacks_room;             /* and the client gets no other, unless it is reserved */
+    bool is_in_doubt;            /* clients may have leases that a recovery has lost (doubt.h) */
+    bool is_just_restored;       /* that is because of a restore */
+    struct instant recovered_at; /* cluster time of that recovery */
+    struct class_set classes;    /* the client's classes */
+    /* The last-change stamp that the lease row of the requested address had when a probe found the
+     * address unused, or 0. If the row still has it, a handover is allowed. */
+    struct instant probed_stamp;
+    struct ip4 offered;        /* what this node has on offer to the client, or IP4_ANY */
+    struct ip4 recalled;       /* what this node has recalled for the client, or IP4_ANY */
+    struct ip4 offered_to_mac; /* on offer to an earlier boot stage with its MAC address */
+    /* Returns whether @address is unavailable for one of @keepers (enum keeper). May be NULL. */
+    bool (*is_kept)(void *data, struct ip4 address, unsigned keepers);
+    void *data;
+};
+
+/* The address that a decision concerns, and the terms on which the client gets it. */
+struct grant {
+    struct ip4 address;      /* IP4_ANY: none */
+    struct seconds lease;    /* the lease time of an OFFER or ACK */
+    struct seconds hold;     /* for its Bind; >= lease */
+    bool was_clients;        /* the client was the last holder of the address */
+    bool has_new_mac;        /* the last holder had its identifier but another MAC address */
+    bool has_new_id;         /* held with the client's MAC address but another identifier */
+    bool takes_over;         /* a handover from the current holder, which must be probed first */
+    bool needs_probe;        /* although the message is a REQUEST */
+    bool is_in_doubt;        /* a client of the replaced cluster may have it: probe it first */
+    bool is_adopted;         /* a spare address that a replaced cluster has lent to the client */
+    bool was_declined;       /* the address is in quarantine, and must be probed first */
+    bool was_pinged;         /* it is in quarantine for the client's own answer to a ping */
+    bool is_last_resort;     /* a handover without an alternative, or of an ended lease */
+    struct ip4 holder_relay; /* the relay of the lease that is taken over */
+};
+
+/* Sets the verdict with its reason, and the address and lease times that it concerns. */
+void decide_request(
+    const struct decide_facts *facts, struct decision *ret_decision, struct grant *ret_grant);
+
+/* Returns the identity by which leases are matched to the client. */
+struct lease_client decide_client(const struct decide_facts *facts);
+
+/* Returns the identifiers by which reservations are matched to the client of @request. */
+struct client_identity decide_identity(const struct request *request);
+
+/* Returns whether the client of @request has a reservation in any subnet, and is not displaced. */
+bool decide_has_reservation(const struct network_map *map, const struct request *request);
+
+/* Returns the reservation of the client of @request in @subnet, or NULL. */
+const struct reservation *decide_reservation(
+    const struct network_map *map, const struct subnet *subnet, const struct request *request);
+
+#endif

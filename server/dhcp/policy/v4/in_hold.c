@@ -1,0 +1,261 @@
+#include "server/dhcp/policy/v4/in_hold.h"
+
+#include "server/dhcp/policy/times.h"
+#include "server/dhcp/policy/v4/address_status.h"
+#include "server/dhcp/policy/v4/doubt.h"
+#include "server/dhcp/policy/v4/pick.h"
+#include "storage/lease/hold.h"
+
+static struct decision silence(enum reason reason)
+{
+    return (struct decision){ .verdict = VERDICT_SILENT, .reason = reason };
+}
+
+static bool is_renewal(const struct decide_facts *f)
+{
+    return f->request->kind == REQUEST_RENEWING || f->request->kind == REQUEST_REBINDING;
+}
+
+/* Returns the grant of @s, whose lease time is 0 if the hold is about to end. */
+static struct grant grant_of(const struct decide_facts *f, const struct address_status *s)
+{
+    const struct lease_times times =
+        times_with_classes(s->subnet, s->address, network_map_settings(f->map), &f->classes);
+    const struct seconds lease =
+        headroom_lease(&f->headroom, &s->row.period, times_lease(&times, f->request->wanted_lease));
+
+    return (struct grant){
+        .address = s->address,
+        .lease = lease,
+        .hold = times_hold(&times, lease),
+        .has_new_id = s->has_new_id,
+    };
+}
+
+/* ---- `without-quorum: renew` */
+
+static struct decision renew(const struct decide_facts *f, struct grant *ret_grant)
+{
+    const struct address_status s = address_status_of(f, f->request->address);
+    enum reason reason = REASON_BOUND;
+
+    if (!s.is_clients || !s.is_held || address_status_is_refused(f, &s, &reason) ||
+        !headroom_is_sure(&f->headroom, f->request->kind, &s.row)) {
+        return silence(REASON_NO_MAJORITY);
+    }
+    *ret_grant = grant_of(f, &s);
+    return ret_grant->lease.value == 0
+               ? silence(REASON_HOLD_OVER)
+               : (struct decision){ VERDICT_ACK_IN_HOLD, REASON_RENEWED_IN_HOLD, false };
+}
+
+/* ---- `without-quorum: serve` */
+
+/* How well an address suits the client, from worst to best. */
+enum fit {
+    FIT_NONE,
+    FIT_SPARE,
+    FIT_SPARE_OF_CLASS,
+    FIT_OFFERED,  /* a spare address that is on offer to it */
+    FIT_STANDING, /* from here on, the address is the client's */
+    FIT_BOUND,
+    FIT_LENT,
+};
+
+/* A client may omit from later messages what has admitted it to the pool of its loan. */
+static bool is_allowed(const struct decide_facts *f, const struct address_status *s)
+{
+    const bool may_stay = s->row.state == LEASE_BOUND
+                              ? is_renewal(f) && f->scope->network->on_move == ON_MOVE_KEEP
+                              : lender_has_lent(&f->lender, ip_prefix_of_host4(s->address));
+
+    return s->subnet != NULL && !s->is_reserved_for_other &&
+           !network_map_is_address_blocked(f->map, s->address) &&
+           (s->is_reserved_for_client || may_stay ||
+            (s->pool != NULL && pool_admits(s->pool, &f->classes)));
+}
+
+/* An imported lease without a MAC address matches every clone with its client identifier, until a
+ * Bind ties it to one. Only a renewal shows which of them has the address. */
+static bool may_be_of_clone(const struct decide_facts *f, const struct lease *row)
+{
+    return !lease_period_is_spare(&row->period) && row->hw_address.n == 0 &&
+           f->request->message->header.hardware.n > 0 && !is_renewal(f);
+}
+
+static enum fit fit_of(const struct decide_facts *f, const struct address_status *s)
+{
+    const struct ip_prefix at = ip_prefix_of_host4(s->address);
+
+    if (!s->has_row || !headroom_serves(&f->headroom, &s->row.period) || !is_allowed(f, s) ||
+        loans_keep_from(f->lender.loans, at, f->lender.client) || grant_of(f, s).lease.value == 0 ||
+        may_be_of_clone(f, &s->row) ||
+        (!is_renewal(f) && pick_is_kept(f, s->address, KEPT_BY_USE))) {
+        return FIT_NONE;
+    }
+    if (s->is_awaited) {
+        return s->is_reserved_for_client ? FIT_STANDING : FIT_NONE;
+    }
+    if (!lender_owns(&f->lender, &s->row.period)) {
+        return !s->is_clients ? FIT_NONE : s->row.state == LEASE_BOUND ? FIT_BOUND : FIT_STANDING;
+    }
+    if (lender_has_lent(&f->lender, at)) {
+        return FIT_LENT;
+    }
+    if (network_map_is_named(f->map, s->address) ||
+        pick_is_kept(f, s->address, KEPT_BY_NEW_OFFER | KEPT_BY_OWNER)) {
+        return FIT_NONE;
+    }
+    if (ip4_equal(f->offered, s->address)) {
+        return FIT_OFFERED;
+    }
+    return s->pool == NULL || class_set_is_empty(&s->pool->classes) ? FIT_SPARE
+                                                                    : FIT_SPARE_OF_CLASS;
+}
+
+struct search {
+    const struct decide_facts *f;
+    enum fit fit;
+    struct address_status best;
+    struct loan_counts counts;
+};
+
+static bool remembers_other(const struct decide_facts *f, const struct address_status *s)
+{
+    return hold_key_is_of_client(s->row.client_key) &&
+           !bytes_equal(s->row.client_key, f->request->client);
+}
+
+static void consider(struct search *q, struct ip4 address)
+{
+    const struct address_status s = address_status_of(q->f, address);
+    const enum fit fit = fit_of(q->f, &s);
+
+    if (fit > q->fit || (fit == q->fit && fit < FIT_OFFERED && remembers_other(q->f, &q->best) &&
+                         !remembers_other(q->f, &s))) {
+        q->fit = fit;
+        q->best = s;
+    }
+}
+
+static void visit_own(struct search *q)
+{
+    uint64_t cursor = 0;
+    struct lease row;
+
+    while (lease_table_next_of_client(q->f->leases, q->f->request->client, &cursor, &row) &&
+           !lease_period_is_remembered(&row.period)) {
+        consider(q, row.address);
+    }
+}
+
+/* Considers this node's spare addresses in @pool for a DISCOVER, and counts their loans. */
+static void visit_pool(struct search *q, const struct pool *pool)
+{
+    uint64_t cursor = 0;
+    struct lease row;
+
+    while (lease_table_next_spare(q->f->leases, pool->range, &cursor, &row)) {
+        if (row.node != q->f->lender.node || !lease_period_is_marked(&row.period)) {
+            continue;
+        }
+        if (q->f->request->kind == REQUEST_DISCOVER) {
+            consider(q, row.address);
+        }
+        lender_count(&q->f->lender, ip_prefix_of_host4(row.address), &q->counts);
+    }
+}
+
+static void visit_spares(struct search *q)
+{
+    const struct decide_facts *f = q->f;
+
+    q->counts.of_mac = tally_count(lease_table_tally(f->leases), f->lender.tags.mac);
+    q->counts.of_circuit = tally_count(lease_table_tally(f->leases), f->lender.tags.circuit);
+    for (unsigned i = 0; i < f->scope->n; i++) {
+        for (unsigned k = 0; k < f->scope->subnets[i]->n_pools; k++) {
+            visit_pool(q, &f->scope->subnets[i]->pools[k]);
+        }
+    }
+}
+
+/* The majority may have handed the client's own address over, or an operator may have freed it.
+ * Only ARP tells another host from the client itself. */
+static bool can_probe_own(const struct decide_facts *f, const struct subnet *subnet)
+{
+    return ip4_is_any(f->request->relay) && ip4_is_any(f->request->link) &&
+           (subnet->conflict_detection == CONFLICT_DETECTION_ARP ||
+            subnet->conflict_detection == CONFLICT_DETECTION_YES);
+}
+
+static struct decision serve(const struct decide_facts *f, struct grant *ret_grant)
+{
+    const bool is_discover = f->request->kind == REQUEST_DISCOVER;
+    struct search q = { .f = f };
+
+    consider(&q, is_discover ? pick_reserved_address(f) : f->request->address);
+    if (is_discover) {
+        visit_own(&q);
+        consider(&q, f->request->address); /* it goes before spare addresses that fit as well */
+    }
+    if (is_discover ? q.fit < FIT_STANDING : q.fit == FIT_OFFERED) {
+        visit_spares(&q);
+    }
+    if (q.fit < (is_discover ? FIT_SPARE : FIT_OFFERED)) {
+        return silence(is_discover ? REASON_NO_SPARE : REASON_NO_MAJORITY);
+    }
+
+    const bool is_known = q.fit >= FIT_STANDING;
+    const enum reason reason = is_renewal(f)                            ? REASON_RENEWED_IN_HOLD
+                               : q.best.is_clients || q.best.is_awaited ? REASON_GIVEN_IN_HOLD
+                                                                        : REASON_LENT;
+
+    if (!is_known && loan_counts_reach(q.counts, &f->scope->network->limits)) {
+        return silence(REASON_LIMITED);
+    }
+    *ret_grant = grant_of(f, &q.best);
+    ret_grant->was_clients = is_known && !can_probe_own(f, q.best.subnet);
+    ret_grant->needs_probe = f->request->kind == REQUEST_INIT_REBOOT;
+    ret_grant->is_in_doubt = doubt_needs_probe(f, &q.best);
+    return is_discover ? (struct decision){ VERDICT_OFFER, REASON_OFFERED, is_known }
+                       : (struct decision){ VERDICT_ACK_IN_HOLD, reason, is_known };
+}
+
+/* ---- Dispatch */
+
+/* Only the lender knows the client of a spare address until that is in the log. A client that
+ * reboots may instead remember the address from long ago, and then needs its NAK. */
+static bool leaves_to_lender(const struct decide_facts *f, const struct lease *row)
+{
+    return row->node != f->lender.node &&
+           (is_renewal(f) ||
+            (f->request->kind == REQUEST_INIT_REBOOT && f->elapsed_ms < ORDER_ALONE_MS));
+}
+
+bool in_hold_decide(
+    const struct decide_facts *f, struct decision *ret_decision, struct grant *ret_grant)
+{
+    const enum request_kind kind = f->request->kind;
+    const bool is_request =
+        kind == REQUEST_SELECTING || kind == REQUEST_INIT_REBOOT || is_renewal(f);
+    const bool serves = f->headroom.serves && (is_request || kind == REQUEST_DISCOVER);
+    struct lease row;
+    const bool names_spare = serves && is_request &&
+                             lease_table_find(f->leases, f->request->address, &row) &&
+                             lease_period_is_open_spare(&row.period);
+
+    *ret_decision = silence(REASON_NO_MAJORITY);
+    if (serves && (f->is_alone || f->is_losing_quorum || names_spare)) {
+        *ret_decision = serve(f, ret_grant);
+    }
+    if (ret_decision->verdict != VERDICT_SILENT) {
+        return true;
+    }
+    if (f->is_alone && kind != REQUEST_INFORM) {
+        *ret_decision =
+            ret_decision->reason == REASON_NO_MAJORITY ? renew(f, ret_grant) : *ret_decision;
+        return true;
+    }
+    *ret_decision = silence(REASON_LENT_BY_PEER);
+    return names_spare && leaves_to_lender(f, &row);
+}

@@ -1,0 +1,118 @@
+#include "server/dhcp/policy/v4/probe.h"
+
+#include "server/dhcp/policy/v4/decide.h"
+
+static enum probe_kind kind_on_link(enum conflict_detection detection)
+{
+    switch (detection) {
+    case CONFLICT_DETECTION_NO:
+        return PROBE_NONE;
+    case CONFLICT_DETECTION_ARP:
+    case CONFLICT_DETECTION_YES:
+        return PROBE_ARP;
+    case CONFLICT_DETECTION_ICMP:
+        return PROBE_ICMP;
+    }
+    return PROBE_NONE;
+}
+
+static enum probe_kind kind_beyond_relay(enum conflict_detection detection)
+{
+    switch (detection) {
+    case CONFLICT_DETECTION_NO:
+    case CONFLICT_DETECTION_ARP: /* ARP does not cross a router */
+        return PROBE_NONE;
+    case CONFLICT_DETECTION_ICMP:
+    case CONFLICT_DETECTION_YES:
+        return PROBE_ICMP;
+    }
+    return PROBE_NONE;
+}
+
+/* Returns whether this is the first reply with an address: an OFFER, rapid commit or BOOTP. */
+static bool is_first_answer(enum verdict verdict, enum request_kind kind)
+{
+    bool binds_without_offer = kind == REQUEST_DISCOVER || kind == REQUEST_BOOTP;
+
+    return verdict == VERDICT_OFFER || (verdict == VERDICT_PROPOSE_BIND && binds_without_offer);
+}
+
+static bool is_on_link(const struct request *request)
+{
+    return ip4_is_any(request->relay) && ip4_is_any(request->link);
+}
+
+static enum probe_kind probe_kind_in(const struct subnet *subnet, const struct request *request)
+{
+    return is_on_link(request) ? kind_on_link(subnet->conflict_detection)
+                               : kind_beyond_relay(subnet->conflict_detection);
+}
+
+enum probe_kind probe_kind_of_declined(const struct subnet *subnet, const struct request *request)
+{
+    enum probe_kind kind = probe_kind_in(subnet, request);
+    bool is_allowed = subnet->conflict_detection != CONFLICT_DETECTION_NO;
+
+    return kind == PROBE_NONE && is_allowed ? PROBE_ICMP : kind;
+}
+
+enum probe_kind probe_kind_of(
+    enum verdict verdict,
+    const struct grant *grant,
+    const struct subnet *subnet,
+    const struct request *request)
+{
+    if (grant->is_in_doubt && !grant->takes_over) {
+        return is_on_link(request) ? PROBE_ARP : PROBE_ICMP;
+    }
+    if (!(is_first_answer(verdict, request->kind) || grant->needs_probe) || grant->was_clients) {
+        return PROBE_NONE;
+    }
+    if (grant->was_declined && !grant->is_in_doubt) {
+        return probe_kind_of_declined(subnet, request);
+    }
+    if (grant->takes_over) { /* a unicast renewal has no relay, so check the lease's too */
+        return is_on_link(request) && ip4_is_any(grant->holder_relay) ? PROBE_ARP : PROBE_ICMP;
+    }
+    return probe_kind_in(subnet, request);
+}
+
+struct ip4 probe_relay_of(
+    const struct grant *grant, const struct subnet *subnet, const struct request *request)
+{
+    if (!grant->takes_over || grant->was_declined || grant->has_new_id || grant->is_last_resort ||
+        kind_beyond_relay(subnet->conflict_detection) == PROBE_ICMP) {
+        return IP4_ANY;
+    }
+    return ip4_is_any(grant->holder_relay) ? request->relay : grant->holder_relay;
+}
+
+const char *probe_kind_name(enum probe_kind kind)
+{
+    switch (kind) {
+    case PROBE_NONE:
+        return "none";
+    case PROBE_ARP:
+        return "arp";
+    case PROBE_ICMP:
+        return "icmp";
+    case PROBE_ND:
+        return "nd";
+    case PROBE_ICMP6:
+        return "icmp6";
+    }
+    return "";
+}
+
+struct hardware probe_holder(const struct hardware *seen, struct ip4 address)
+{
+    struct hardware holder = { .n = 4 };
+
+    if (seen->n > 0) {
+        return *seen;
+    }
+    for (unsigned i = 0; i < 4; i++) {
+        holder.address[i] = (uint8_t)(address.value >> (24 - 8 * i));
+    }
+    return holder;
+}

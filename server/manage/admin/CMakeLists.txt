@@ -1,0 +1,243 @@
+# The management API: HTTP on a unix socket, and HTTPS.
+pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
+pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
+find_package(Threads REQUIRED)
+
+# Formats that the command line shares with the API: reservations as CSV and as JSON, and the
+# child process that runs an operator's SQL statement.
+add_library(api_formats STATIC
+  reservations/csv_damage.c
+  reservations/csv_read.c
+  reservations/csv_write.c
+  reservations/reservation_csv.c
+  reservations/reservation_csv_write.c
+  reservations/reservation_json.c
+  reservations/reservation_match.c
+  reservations/reservation_merge.c
+  sql/sql_process_child.c)
+target_link_libraries(api_formats PUBLIC json PRIVATE flags codec config dhcp6 identifier PkgConfig::JANSSON)
+
+# Parsers for the values in URL paths, which the command line also uses.
+add_library(path_values STATIC reservations/block_value.c leases/address.c)
+target_link_libraries(path_values PUBLIC base identifier PRIVATE flags codec config)
+
+# The queries of the lease history; for the API and the simulator.
+add_library(history_query STATIC events/history_sql.c leases/columns.c leases/selector.c machines/condition.c)
+target_link_libraries(history_query PUBLIC path_values PRIVATE flags codec config dhcp6 json store PkgConfig::MICROHTTPD PkgConfig::JANSSON)
+
+# The JSON Schemas of the configuration files; for the API and the command line.
+add_library(schema STATIC networks/schema.c)
+target_include_directories(schema PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(schema PUBLIC base PRIVATE flags codec config dhcp PkgConfig::JANSSON)
+
+# The DNS zones of the settings, and a resolver's configuration for them; for the API and the command line.
+add_library(forwarding STATIC names/dns_nodes.c names/forward.c names/zone_list.c)
+target_link_libraries(forwarding PUBLIC json PRIVATE flags config dns PkgConfig::JANSSON)
+
+# Embeds the files of the dashboard in the program.
+file(GLOB dashboard_files CONFIGURE_DEPENDS ../dashboard/*.html ../dashboard/*.css ../dashboard/*.js)
+add_custom_command(
+  OUTPUT dashboard_files.c
+  COMMAND ${CMAKE_COMMAND} -D OUT=dashboard_files.c -D HEADER=server/manage/admin/dashboard.h -D LIST=dashboard_files
+    -D COUNT=dashboard_n_files -D NAMES=dashboard_names
+    -P ${PROJECT_SOURCE_DIR}/cmake/Embed.cmake -- ${dashboard_files}
+  DEPENDS ${dashboard_files} ${PROJECT_SOURCE_DIR}/cmake/Embed.cmake
+  VERBATIM)
+
+add_library(admin STATIC
+  ${CMAKE_CURRENT_BINARY_DIR}/dashboard_files.c
+  admin.c
+  dashboard.c
+  routes.c
+  cluster/account_keeper.c
+  cluster/accounts.c
+  cluster/backup_passphrase.c
+  cluster/daily_backups.c
+  cluster/join_tokens.c
+  cluster/locate.c
+  cluster/nodes.c
+  cluster/notify.c
+  cluster/provider.c
+  cluster/receivers.c
+  cluster/shared_section.c
+  cluster/recovery.c
+  cluster/roll_call.c
+  cluster/sign_in.c
+  cluster/sign_in_password.c
+  cluster/sign_in_provider.c
+  cluster/sql.c
+  cluster/tokens.c
+  cluster/trust.c
+  cluster/upgrade.c
+  cluster/verify.c
+  common/bulk.c
+  common/call.c
+  common/change.c
+  common/destinations.c
+  common/event_text.c
+  common/feature_level.c
+  common/handler.c
+  common/loop_read.c
+  common/phrase.c
+  common/secret_call.c
+  common/settings_body.c
+  drift/edited.c
+  drift/outdated.c
+  drift/yaml_lines.c
+  events/activity.c
+  events/event_query.c
+  events/event_stream.c
+  events/history.c
+  events/history_gaps.c
+  events/removed_reservation.c
+  events/routes.c
+  http/browser.c
+  http/certificate.c
+  http/connections.c
+  http/deputy.c
+  http/file_stamp.c
+  http/http.c
+  http/http_route.c
+  http/kea_http.c
+  http/listen.c
+  http/password_queue.c
+  http/plain_http.c
+  http/sessions.c
+  http/source.c
+  http/tokens.c
+  kea/call.c
+  kea/commands.c
+  kea/host_changes.c
+  kea/host_scan.c
+  kea/hosts.c
+  kea/lease_rows.c
+  kea/leases.c
+  kea/server.c
+  kea/statistics.c
+  kea/subnets.c
+  leases/cache.c
+  leases/changes.c
+  leases/client_index.c
+  leases/clients.c
+  leases/dns_names.c
+  leases/groups.c
+  leases/import_read.c
+  leases/lease_filter.c
+  leases/lease_import.c
+  leases/lease_names.c
+  leases/lease_routes.c
+  leases/lent.c
+  leases/lent_overlay.c
+  leases/list.c
+  leases/no_lease.c
+  leases/noted_clients.c
+  leases/one_lease.c
+  leases/oui.c
+  leases/vendor_name.c
+  leases/pool_count.c
+  leases/search.c
+  leases/search_term.c
+  leases/search_words.c
+  machines/annotations.c
+  machines/choose.c
+  machines/find.c
+  machines/routes.c
+  machines/scan.c
+  machines/show.c
+  machines/story.c
+  names/keys.c
+  names/name_list.c
+  names/zone_check.c
+  names/zone_routes.c
+  networks/address_key.c
+  networks/address_map.c
+  networks/interfaces.c
+  networks/link_forecast.c
+  networks/map6_route.c
+  networks/map_route.c
+  networks/network_list.c
+  networks/prefix_list.c
+  networks/prefix_value.c
+  networks/renumber.c
+  networks/router_list.c
+  networks/settings.c
+  networks/settings_warnings.c
+  networks/subnet_options.c
+  notifier/delivery.c
+  notifier/event_rows.c
+  notifier/message.c
+  notifier/notifier.c
+  notifier/rules.c
+  notifier/saved.c
+  reservations/blocks.c
+  reservations/change_calls.c
+  reservations/change_set.c
+  reservations/class_unblock.c
+  reservations/make_static.c
+  reservations/reservation_compare.c
+  reservations/reservation_export.c
+  reservations/reservation_import.c
+  reservations/reservation_import_change.c
+  reservations/reservation_import_csv.c
+  reservations/reservation_import_rows.c
+  reservations/reservation_import_task.c
+  reservations/reservation_moves.c
+  reservations/reservation_seen.c
+  reservations/reservation_stored.c
+  reservations/reservation_task.c
+  reservations/reservation_walk.c
+  reservations/reservation_yaml.c
+  reservations/reservations.c
+  reservations/written_reservations.c
+  revert/apply.c
+  revert/plan.c
+  revert/routes.c
+  revert/show.c
+  setup/code.c
+  setup/stage.c
+  setup/step.c
+  setup/waiting.c
+  sql/query_gate.c
+  sql/sql_process.c
+  status/advice.c
+  status/alert_list.c
+  status/alert_spec.c
+  status/alerts.c
+  status/backups.c
+  status/capacity.c
+  status/causes.c
+  status/disk_limits.c
+  status/dns_port.c
+  status/dns_status.c
+  status/holds.c
+  status/link_alerts.c
+  status/metrics.c
+  status/network_problems.c
+  status/outage.c
+  status/pair.c
+  status/path_alerts.c
+  status/path_faults.c
+  status/pool_rows.c
+  status/prefixes.c
+  status/receivers.c
+  status/refused.c
+  status/rogues.c
+  status/routers.c
+  status/routes.c
+  status/served.c
+  status/service.c
+  status/status.c
+  status/status6.c
+  status/status_json.c
+  status/storage.c
+  status/unstarted.c
+  status/verdict.c
+  status/verdict_clients.c
+  status/verdict_networks.c
+  status/verdict_outlook.c
+  status/verdict_nodes.c)
+target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
+target_link_libraries(admin
+  PUBLIC base history_query io path_values
+  PRIVATE flags api_formats backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

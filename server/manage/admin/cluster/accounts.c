@@ -1,0 +1,261 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "server/manage/admin/cluster/sign_in_password.h"
+#include "server/manage/admin/common/secret_call.h"
+#include "server/services/json/member.h"
+#include "server/services/pki/password.h"
+#include "storage/store_accounts.h"
+
+/* /v1/accounts: the people who sign in with a password. /v1/password: their own change of it. */
+
+/* --- listing --- */
+
+static bool read_accounts(struct call *call, const struct admin_sources *sources)
+{
+    const struct cluster_secret *account = NULL;
+    json_t *list = json_array();
+    unsigned cursor = 0;
+
+    while ((account = store_next_secret(sources->store, ACCOUNT_KIND, &cursor)) != NULL) {
+        char time[INSTANT_TEXT_MAX];
+
+        (void)json_array_append_new(
+            list,
+            json_pack(
+                "{s:s, s:s, s:o, s:s}",
+                "name",
+                (const char *)account->name.at,
+                "role",
+                (const char *)account->shown.at,
+                "author",
+                rows_text((const char *)account->author.at),
+                "put_at",
+                instant_format(wall_of(store_wall(sources->store), account->put_at), time)));
+    }
+    call->json = json_pack("{s:o}", "accounts", list);
+    return true;
+}
+
+void api_list_accounts(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { read_accounts, NULL };
+    struct call *call = call_new(CALL_READ);
+
+    if (call != NULL) {
+        call->task = &task;
+    }
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+    if (call != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
+    }
+    (void)call_free(call);
+}
+
+/* --- changing: the event loop's part --- */
+
+enum action { ADD, CHANGE, REMOVE };
+
+struct change_input {
+    enum action action;
+    char name[TOKEN_NAME_MAX + 1];
+    enum role role;               /* ROLE_NONE: it stays */
+    char hash[PASSWORD_HASH_MAX]; /* empty: it stays */
+};
+
+static void explain(struct call *call, const struct admin_sources *sources)
+{
+    const struct change_input *input = call->input;
+    const size_t size = sizeof call->detail;
+
+    (void)sources;
+    if (call->result.outcome == OUTCOME_CONFLICT) {
+        (void)snprintf(call->detail, size, "there is already an account %s", input->name);
+    } else if (call->result.outcome == OUTCOME_UNKNOWN) {
+        (void)snprintf(call->detail, size, "there is no account %s", input->name);
+    } else if (call->result.outcome == OUTCOME_LIMITED) {
+        (void)snprintf(call->detail, size, "at most %d accounts fit; remove some", ACCOUNTS_MAX);
+    }
+}
+
+static bool is_full(const struct store *store)
+{
+    unsigned cursor = 0;
+    unsigned n = 0;
+
+    while (store_next_secret(store, ACCOUNT_KIND, &cursor) != NULL) {
+        n++;
+    }
+    return n >= ACCOUNTS_MAX;
+}
+
+static bool prepare(struct call *call, const struct admin_sources *sources)
+{
+    const struct change_input *input = call->input;
+    const struct cluster_secret *old = store_secret(sources->store, ACCOUNT_KIND, input->name);
+    struct secret_change change = {
+        .kind = bytes_of_text(ACCOUNT_KIND),
+        .name = bytes_of_text(input->name),
+        .shown = bytes_of_text(input->role == ROLE_NONE ? "" : role_name(input->role)),
+        .hidden = bytes_of_text(input->hash),
+        .expects = input->action == ADD ? SECRET_ABSENT : SECRET_ANY,
+        .removes = input->action == REMOVE,
+        .is_quiet = true, /* accounts have events of their own */
+    };
+
+    if (input->action == CHANGE && old != NULL) {
+        change.shown = change.shown.n > 0 ? change.shown : old->shown;
+        change.hidden = change.hidden.n > 0 ? change.hidden : old->hidden;
+        change.expects = SECRET_AT_VERSION;
+        change.version = old->version;
+    } else if (input->action == CHANGE || (input->action == ADD && is_full(sources->store))) {
+        call->result.outcome = input->action == ADD ? OUTCOME_LIMITED : OUTCOME_UNKNOWN;
+        explain(call, sources);
+        return false;
+    }
+    secret_call_add(call, change);
+    return true;
+}
+
+/* --- changing: the HTTP thread's part --- */
+
+/* What a request asks for. A NULL role or password stays as it is. */
+struct wish {
+    enum action action;
+    const char *name, *role, *password;
+};
+
+/* Returns NULL, or why @wish is invalid. */
+static const char *check(struct wish wish)
+{
+    const char *why = password_check_name(wish.name);
+
+    if (why != NULL) {
+        return why;
+    }
+    if (wish.role != NULL && role_by_name(wish.role) == ROLE_NONE) {
+        return "role: expected read, operate or admin";
+    }
+    if (wish.action == CHANGE && (wish.role == NULL) == (wish.password == NULL)) {
+        return "expected either \"role\" or \"password\"";
+    }
+    return wish.password == NULL ? NULL : password_check(wish.name, wish.password);
+}
+
+static void carry_out(
+    const struct http_request *request, struct http_answer *answer, struct wish wish)
+{
+    static const struct call_task task = { prepare, explain };
+    const char *why = check(wish);
+
+    if (why != NULL) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, why, NULL);
+        return;
+    }
+
+    struct call *call = secret_call_new();
+    struct change_input *input = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
+
+    if (input == NULL || (wish.password != NULL && !password_hash(wish.password, input->hash))) {
+        (void)call_free(call);
+        return;
+    }
+    input->action = wish.action;
+    input->role = wish.role == NULL ? ROLE_NONE : role_by_name(wish.role);
+    (void)snprintf(input->name, sizeof input->name, "%s", wish.name);
+    call->input = input;
+    call->task = &task;
+    handler_answer_change(request, answer, call);
+}
+
+void api_add_account(const struct http_request *request, struct http_answer *answer)
+{
+    const struct wish wish = {
+        .action = ADD,
+        .name = member_text(request->object, "name"),
+        .role = member_text(request->object, "role"),
+        .password = member_text(request->object, "password"),
+    };
+
+    carry_out(request, answer, wish);
+}
+
+/* Administrators manage only the accounts of others, so that one of them always remains. */
+static void manage(const struct http_request *request, struct http_answer *answer, struct wish wish)
+{
+    struct grant own;
+
+    if (sessions_find(&request->credentials, moment_now(), &own) &&
+        strcmp(own.account, wish.name) == 0) {
+        http_problem(
+            answer,
+            MHD_HTTP_CONFLICT,
+            "this is your own account; ask another admin to do it",
+            NULL);
+    } else {
+        carry_out(request, answer, wish);
+    }
+}
+
+void api_change_account(const struct http_request *request, struct http_answer *answer)
+{
+    const struct wish wish = {
+        .action = CHANGE,
+        .name = request->captures[0],
+        .role = json_string_value(json_object_get(request->object, "role")),
+        .password = json_string_value(json_object_get(request->object, "password")),
+    };
+
+    manage(request, answer, wish);
+}
+
+void api_remove_account(const struct http_request *request, struct http_answer *answer)
+{
+    manage(request, answer, (struct wish){ .action = REMOVE, .name = request->captures[0] });
+}
+
+static void change_own(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const char *current,
+    const char *password)
+{
+    struct grant own;
+    struct grant proven;
+
+    if (!sessions_find(&request->credentials, moment_now(), &own) || own.account[0] == '\0') {
+        http_problem(answer, MHD_HTTP_CONFLICT, "you have not signed in with a password", NULL);
+        return;
+    }
+
+    int r = sign_in_check_password(request, answer, own.account, current, &proven);
+
+    if (r == SIGN_IN_WRONG) {
+        http_problem(answer, MHD_HTTP_FORBIDDEN, "the current password is wrong", NULL);
+    } else if (r == 0) {
+        carry_out(request, answer, (struct wish){ CHANGE, own.account, NULL, password });
+        answer->is_of_change = true;
+    }
+}
+
+void api_change_password(const struct http_request *request, struct http_answer *answer)
+{
+    json_t *body = http_json_body(request, answer);
+    const char *current = NULL;
+    const char *password = NULL;
+
+    if (body == NULL) {
+        return;
+    }
+    if (http_n_arguments(request) == 0 &&
+        json_unpack(body, "{s:s, s:s !}", "current", &current, "password", &password) == 0) {
+        change_own(request, answer, current, password);
+    } else {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "expected only the texts \"current\" and \"password\"; nothing is changed",
+            NULL);
+    }
+    json_decref(body);
+}

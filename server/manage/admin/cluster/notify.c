@@ -1,0 +1,192 @@
+#include "server/manage/admin/cluster/notify.h"
+
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "server/manage/admin/common/loop_read.h"
+
+/* POST /v1/notify:test: sends a test message to all receivers at once, past the queues and rate
+ * limits of real notifications. */
+
+enum { TRIAL_MS = 18000 }; /* the dashboard waits 20 seconds for an answer */
+
+/* The test of one receiver, or of the heartbeat. */
+struct trial {
+    struct destination to;
+    const struct notification *message;
+    int stop_fd;
+    pthread_t thread;
+    bool has_thread;
+    struct outbound_result result, check;
+};
+
+struct trials {
+    unsigned n;
+    struct trial at[BOARD_CHANNELS];
+};
+
+struct tested {
+    struct node_config config; /* its texts are immutable, and outlive the HTTP threads */
+    struct peer_https https;
+    struct destination_list list;
+};
+
+static void *run_trial(void *data)
+{
+    struct trial *t = data;
+    const struct receiver_wait wait = { t->stop_fd, TRIAL_MS };
+
+    t->result = destination_send(&t->to, t->message, wait);
+    t->check = destination_check(&t->to);
+    if (t->result.outcome == OUTBOUND_UNCONFIRMED) {
+        outbound_explain(&t->result, "; ", "the message may have arrived");
+    }
+    return NULL;
+}
+
+static void run_trials(struct trial *trials, unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        trials[i].has_thread = pthread_create(&trials[i].thread, NULL, run_trial, &trials[i]) == 0;
+    }
+    for (unsigned i = 0; i < n; i++) {
+        if (trials[i].has_thread) {
+            (void)pthread_join(trials[i].thread, NULL);
+        } else {
+            (void)run_trial(&trials[i]);
+        }
+    }
+}
+
+static json_t *trial_json(const struct trial *t)
+{
+    bool is_ok = t->result.outcome == OUTBOUND_OK;
+
+    return json_pack(
+        "{s:s, s:s, s:b, s:s?, s:s?}",
+        "name",
+        node_text(t->to.receiver.label),
+        "kind",
+        destination_kind(&t->to),
+        "ok",
+        is_ok,
+        "error",
+        is_ok ? NULL : t->result.error,
+        "warning",
+        is_ok && t->check.outcome != OUTBOUND_OK ? t->check.error : NULL);
+}
+
+static void test_receivers(const struct tested *tested, int stop_fd, struct trials *ret_trials)
+{
+    const struct node_config *c = &tested->config;
+    char title[NOTIFICATION_TITLE_MAX];
+    char link[NOTIFY_LINK_MAX + 1];
+    const struct notification_item item = { .kind = "test", .state = NOTIFICATION_EVENT };
+    const struct notification message = {
+        .cluster = node_text(c->cluster),
+        .node = c->node,
+        .title = title,
+        .text = "Notifications from this node reach you. There is nothing to do.",
+        .link = node_dashboard_link(c, tested->https, link),
+        .n_items = 1,
+        .items = &item,
+    };
+
+    (void)snprintf(title, sizeof title, "%s: Test from node %u", message.cluster, c->node);
+    ret_trials->n = tested->list.n;
+    for (unsigned i = 0; i < ret_trials->n; i++) {
+        ret_trials->at[i] = (struct trial){
+            .to = tested->list.at[i],
+            .message = &message,
+            .stop_fd = stop_fd,
+        };
+    }
+    run_trials(ret_trials->at, ret_trials->n);
+}
+
+static bool copy_config(struct call *call, const struct admin_sources *sources)
+{
+    struct tested *tested = call->input;
+
+    *tested = (struct tested){ *sources->config, sources->https, *sources->destinations };
+    destination_list_own(&tested->list, &call->arena);
+    return false;
+}
+
+/* A test counts for the health of a receiver like any other message. */
+static bool record_trials(struct call *call, const struct admin_sources *sources)
+{
+    const struct trials *trials = call->input;
+
+    for (unsigned i = 0; i < trials->n && sources->board != NULL; i++) {
+        const struct trial *t = &trials->at[i];
+        const unsigned k = destination_list_find(sources->destinations, t->to.id);
+
+        if (k < sources->destinations->n) {
+            board_record(sources->board, k, &t->result, moment_now().wall_ms);
+            memcpy(sources->board->health[k].file_error, t->check.error, sizeof t->check.error);
+        }
+    }
+    return false;
+}
+
+static json_t *results_json(uint32_t node, const struct trials *trials)
+{
+    json_t *results = json_array();
+
+    for (unsigned i = 0; i < trials->n; i++) {
+        (void)json_array_append_new(results, trial_json(&trials->at[i]));
+    }
+    return json_pack("{s:I, s:o}", "node", (json_int_t)node, "receivers", results);
+}
+
+static void answer_trials(
+    const struct http_request *request, struct http_answer *answer, const struct tested *tested)
+{
+    static const struct call_task task = { record_trials, NULL };
+    struct trials trials = { .n = 0 };
+
+    test_receivers(tested, request->sql_process->stop_fd, &trials);
+
+    struct call *call = handler_read(request, &task, &trials, sizeof trials, answer);
+
+    if (call != NULL) {
+        (void)call_free(call);
+        http_answer_json(answer, MHD_HTTP_OK, results_json(tested->config.node, &trials));
+    }
+}
+
+void notify_answer_test(
+    const struct http_request *request, struct http_answer *answer, const struct destination *draft)
+{
+    static const struct call_task task = { copy_config, NULL };
+    const struct tested none = { .list.n = 0 };
+    struct call *call = handler_read(request, &task, &none, sizeof none, answer);
+
+    if (call == NULL) {
+        return;
+    }
+
+    struct tested *tested = call->input;
+
+    if (draft != NULL) {
+        tested->list.n = 1;
+        tested->list.at[0] = *draft;
+    }
+    if (tested->list.n > 0) {
+        answer_trials(request, answer, tested);
+    } else {
+        http_problem(
+            answer,
+            MHD_HTTP_CONFLICT,
+            "this node has no receivers; next step: `leasehold notify add`",
+            NULL);
+    }
+    (void)call_free(call);
+}
+
+void api_test_notify(const struct http_request *request, struct http_answer *answer)
+{
+    notify_answer_test(request, answer, NULL);
+}

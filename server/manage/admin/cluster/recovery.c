@@ -1,0 +1,309 @@
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "base/log.h"
+#include "replication/dir_file.h"
+#include "replication/dir_switch.h"
+#include "replication/peer/mesh.h"
+#include "replication/rivals.h"
+#include "server/manage/admin/cluster/roll_call.h"
+#include "storage/disk_free.h"
+#include "storage/settings/network6.h"
+#include "storage/state/recluster.h"
+
+/* /v1/recovery: checks whether this node may replace its cluster, and has the process do it. */
+
+enum {
+    MEGABYTE = 1000 * 1000,
+    SCRATCH_WAL = 6 * MEGABYTE, /* of the temporary database that the recovery builds */
+};
+
+struct recovery_input {
+    bool is_wanted;
+    char author[HTTP_AUTHOR_MAX];
+    struct instant called_at; /* the beginning of its roll call */
+};
+
+/* ---- Obstacles; each function returns true if it has written one to call->detail */
+
+__attribute__((format(printf, 2, 3))) static bool object(struct call *call, const char *format, ...)
+{
+    va_list args;
+
+    va_start(args, format);
+    (void)vsnprintf(call->detail, sizeof call->detail, format, args);
+    va_end(args);
+    return true;
+}
+
+/* Gets the directory whose files a fenced node would recover. Returns false if there is none. */
+static bool find_kept(const struct admin_sources *sources, char ret_path[PATH_MAX])
+{
+    return replica_is_fenced(sources->replica) &&
+           dir_switch_last_kept(node_text(sources->config->data), ret_path);
+}
+
+static bool lacks_cluster(struct call *call, const struct admin_sources *sources)
+{
+    char kept[PATH_MAX];
+
+    if (replica_is_fenced(sources->replica)) {
+        return !find_kept(sources, kept) &&
+               object(
+                   call,
+                   "the data of this node in replaced-* is gone; on the recovered cluster, run "
+                   "leasehold node rejoin %u; if that is lost, recover another node, or restore a "
+                   "backup",
+                   sources->config->node);
+    }
+    return store_cluster_id(sources->store) == 0 && !replica_has_log(sources->replica) &&
+           !replica_stands_back(sources->replica) &&
+           object(call, "this node has no data of a cluster; recover another, or restore a backup");
+}
+
+/* Objects to @node if it runs but is refused, unless it is known to serve nobody. */
+static bool is_refused(struct call *call, const struct admin_sources *sources, uint32_t node)
+{
+    bool is_refusal = false;
+    const char *trouble = mesh_diagnosis(sources->mesh, node, &is_refusal);
+
+    if (!is_refusal || replica_knows_idle(sources->replica, node)) {
+        return false;
+    }
+    if (replica_is_fenced(sources->replica) || replica_stands_back(sources->replica)) {
+        return object(
+            call,
+            "node %u runs, in another cluster; run there: leasehold node rejoin %u; or stop all "
+            "nodes of that cluster, to give up its data",
+            node,
+            sources->config->node);
+    }
+    return object(call, "node %u runs; stop it, or repair the connection: %s", node, trouble);
+}
+
+static bool has_better_peer(struct call *call, const struct admin_sources *sources)
+{
+    const struct recovery_input *input = call->input;
+    struct replica_peer peers[MEMBERS_MAX];
+    const unsigned n = replica_peers(sources->replica, peers);
+    const uint32_t rival = replica_fence_memory(sources->replica)->rival.node;
+    uint64_t own_index = 0;
+
+    for (unsigned i = 0; i < n; i++) {
+        own_index = peers[i].is_self ? peers[i].stored_index : own_index;
+    }
+    for (const struct replica_peer *p = peers; p < peers + n; p++) {
+        if (p->is_self) {
+            continue;
+        }
+        if (p->is_fresh && p->has_majority) {
+            return object(call, "node %u has quorum; repair this node's network instead", p->node);
+        }
+        if (p->is_fresh && p->stored_index > own_index) {
+            return object(call, "node %u runs, and has newer leases; recover that one", p->node);
+        }
+        if (!p->is_fresh && (is_refused(call, sources, p->node) ||
+                             roll_call_objects(call, sources, p->node, input->called_at))) {
+            return true;
+        }
+    }
+    return rival != 0 && is_refused(call, sources, rival);
+}
+
+static uint64_t database_size(const struct admin_sources *sources)
+{
+    char kept[PATH_MAX], path[PATH_MAX];
+    const bool is_kept = find_kept(sources, kept) && dir_path(kept, "leases.db", path);
+    struct stat s;
+
+    return stat(is_kept ? path : sources->database, &s) == 0 ? (uint64_t)s.st_size : 0;
+}
+
+static bool lacks_space(struct call *call, const struct admin_sources *sources)
+{
+    const uint64_t needed = database_size(sources) + SCRATCH_WAL;
+    const uint64_t n_free = disk_free_bytes(sources->database);
+
+    if (!replica_has_space(sources->replica)) {
+        return object(
+            call,
+            "the disk of the data directory is nearly full; free some space, or restart the node "
+            "to have it delete old lease history");
+    }
+    return n_free < needed &&
+           object(
+               call,
+               "the disk of the data directory is nearly full; free another %llu MB",
+               (unsigned long long)((needed - n_free) / MEGABYTE) + 1);
+}
+
+/* Also true just after quorum is lost, until the node notes that its peers are silent. */
+static bool is_too_early(const struct admin_sources *sources)
+{
+    const int64_t alone_ms = replica_alone_ms(sources->replica);
+
+    return alone_ms < 0 ? !replica_has_majority(sources->replica) : alone_ms < REPLICA_ALONE_MS;
+}
+
+static bool has_obstacle(struct call *call, const struct admin_sources *sources)
+{
+    if (sources->recovery == NULL) {
+        return object(call, "this process cannot restart itself");
+    }
+    if (lacks_cluster(call, sources)) {
+        return true;
+    }
+    if (replica_alone_ms(sources->replica) < 0) {
+        return object(
+            call, "this node reaches a majority of its cluster, so there is nothing to recover");
+    }
+    if (is_too_early(sources)) {
+        return object(call, "this node is still looking for the others; try again in 5 seconds");
+    }
+    return has_better_peer(call, sources) || lacks_space(call, sources);
+}
+
+/* ---- The description */
+
+static json_t *json_instant(struct instant t)
+{
+    char text[INSTANT_TEXT_MAX];
+
+    return json_string(instant_format(t, text));
+}
+
+/* Describes the last recovery of @l. With @s, lists only the nodes that are still absent there. */
+static json_t *describe(const struct lineage *l, const struct store *s, struct instant now)
+{
+    const struct lineage_recovery *last = lineage_last(l);
+    json_t *absent = NULL;
+
+    if (last == NULL) {
+        return json_null();
+    }
+    absent = json_array();
+    for (const struct former_node *f = l->nodes; f < l->nodes + l->n_nodes; f++) {
+        if (s == NULL ? f->node != last->survivor : lineage_is_absent(s, f)) {
+            (void)json_array_append_new(
+                absent,
+                json_pack("{s:I, s:s}", "node", (json_int_t)f->node, "address", f->address));
+        }
+    }
+    return json_pack(
+        "{s:I, s:I, s:o, s:o, s:I, s:I, s:o}",
+        "number",
+        (json_int_t)last->number,
+        "node",
+        (json_int_t)last->survivor,
+        "window_from",
+        json_instant(last->window_from),
+        "window_until",
+        json_instant(last->window_until),
+        "window_s",
+        (json_int_t)instant_seconds_until(last->window_until, last->window_from).value,
+        "probes_s",
+        (json_int_t)instant_seconds_until(last->probes_until, now).value,
+        "absent",
+        absent);
+}
+
+/* Returns null if the database is lost or was moved aside: only the recovery reads other files. */
+static json_t *describe_next(const struct admin_sources *sources)
+{
+    const struct store *s = sources->store;
+    struct lineage next;
+
+    if (store_cluster_id(s) == 0) {
+        return json_null();
+    }
+    recluster_plan(s, sources->config->node, (struct instant){ (int64_t)time(NULL) * 1000 }, &next);
+    return describe(&next, NULL, store_cluster_time(s));
+}
+
+static bool read_state(struct call *call, const struct admin_sources *sources)
+{
+    const struct store *s = sources->store;
+    const struct recovery_input *input = call->input;
+    const bool is_blocked = has_obstacle(call, sources);
+    char kept[PATH_MAX];
+
+    if (input->is_wanted && !is_blocked) {
+        sources->recovery->is_requested = true;
+        memcpy(sources->recovery->author, input->author, sizeof input->author);
+    }
+    call->json = json_pack(
+        "{s:s?, s:b, s:b, s:b, s:b, s:s?, s:b, s:o, s:o}",
+        "obstacle",
+        is_blocked ? call->detail : NULL,
+        "too_early",
+        is_too_early(sources),
+        "under_way",
+        sources->recovery != NULL && sources->recovery->is_requested,
+        "raises_level",
+        store_cluster_id(s) != 0 && !store_has(s, FEATURE_RECOVERY),
+        "ipv6",
+        network_map_has_ipv6(store_map(s)),
+        "kept",
+        find_kept(sources, kept) ? strrchr(kept, '/') + 1 : NULL,
+        "stands_back",
+        replica_stands_back(sources->replica),
+        "next",
+        describe_next(sources),
+        "last",
+        describe(store_lineage(s), s, replica_cluster_time(sources->replica)));
+    return true;
+}
+
+/* The audit log gets the request only if the recovery succeeds. */
+static void log_author(const char *author)
+{
+    char text[LOG_TEXT_MAX];
+
+    (void)log_sentence(bytes_of_text(author), text, sizeof text);
+    log_warning("recovery-requested", "author=\"%s\"", text);
+}
+
+static void answer_state(
+    const struct http_request *request, struct http_answer *answer, bool is_wanted)
+{
+    static const struct call_task task = { read_state, NULL };
+    struct recovery_input input = { .is_wanted = is_wanted };
+
+    (void)http_author(request, input.author);
+    if (!roll_call_run(request, 0, &input.called_at, answer)) {
+        return;
+    }
+
+    struct call *call = handler_read(request, &task, &input, sizeof input, answer);
+
+    if (call != NULL && is_wanted && call->detail[0] != '\0') {
+        http_problem(answer, MHD_HTTP_CONFLICT, call->detail, NULL);
+    } else if (call != NULL) {
+        if (is_wanted) {
+            log_author(input.author);
+        }
+        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
+    }
+    (void)call_free(call);
+}
+
+void api_get_recovery(const struct http_request *request, struct http_answer *answer)
+{
+    answer_state(request, answer, false);
+}
+
+void api_recover(const struct http_request *request, struct http_answer *answer)
+{
+    if (!json_is_true(json_object_get(request->object, "others_are_off"))) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "others_are_off: expected true, to confirm that no other node of the cluster runs",
+            NULL);
+        return;
+    }
+    answer_state(request, answer, true);
+}

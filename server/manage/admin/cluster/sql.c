@@ -1,0 +1,74 @@
+#include <stdlib.h>
+
+#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/leases/lent_overlay.h"
+
+/* POST /v1/sql: runs a read-only SQL statement of an operator. */
+
+/* A join with a million history rows needs most of this. A request that waits behind an endless
+ * query must still get its turn. */
+enum { TIME_LIMIT_MS = QUERY_GATE_WAIT_MS - 2000 };
+
+static int run_in_process(
+    const struct http_request *request, const char *sql, uint32_t n_rows, struct rows *ret_rows)
+{
+    handler_wait_for_database(request);
+    if (query_gate_enter(request->gate) != 0) {
+        *ret_rows = (struct rows){ .n = 0 };
+        return ROWS_BUSY;
+    }
+
+    char *overlay = lent_overlay(request);
+    const struct query_limits limits = { .rows = n_rows, .ms = TIME_LIMIT_MS, .overlay = overlay };
+    int r = sql_process_run(request->sql_process, request->database, sql, &limits, ret_rows);
+
+    free(overlay);
+    query_gate_leave(request->gate);
+    return r;
+}
+
+/* The body is {"sql": "...", "limit": n} or {"sql": "...", "all": true}. */
+void api_sql(const struct http_request *request, struct http_answer *answer)
+{
+    json_t *body = http_json_body(request, answer);
+    const char *sql = json_string_value(json_object_get(body, "sql"));
+    json_t *limit = json_object_get(body, "limit");
+    json_t *all = json_object_get(body, "all");
+    json_int_t n = limit == NULL ? ROWS_MAX : json_integer_value(limit); /* 0 if not a number */
+    struct rows rows;
+
+    if (body == NULL) {
+        return;
+    }
+    if (sql == NULL || n < 1 || n > ROWS_MAX ||
+        (all != NULL && (!json_is_boolean(all) || limit != NULL))) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "expected a JSON object with \"sql\", a text, and perhaps \"limit\", 1 to 10000, "
+            "or \"all\", true or false",
+            NULL);
+        json_decref(body);
+        return;
+    }
+
+    int r =
+        run_in_process(request, sql, json_is_true(all) ? ROWS_OF_EXPORT_MAX : (uint32_t)n, &rows);
+
+    json_decref(body);
+    if (r == QUERY_TOO_LONG) {
+        http_problemf(
+            answer,
+            MHD_HTTP_REQUEST_TIMEOUT,
+            "the statement took too long: at most %d seconds; sqlite3 -readonly on the node's "
+            "leases.db has no such limit",
+            TIME_LIMIT_MS / 1000);
+        return;
+    }
+    if (r != 0) {
+        handler_query_error(answer, r, rows.error);
+        return;
+    }
+    handler_answer_rows(answer, &rows, "rows", NULL);
+    rows_deinit(&rows);
+}

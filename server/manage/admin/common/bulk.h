@@ -1,0 +1,44 @@
+#ifndef SERVER_ADMIN_COMMON_BULK_H
+#define SERVER_ADMIN_COMMON_BULK_H
+
+#include "server/manage/admin/common/handler.h"
+
+/*
+ * Shared logic of the bulk imports of leases and reservations (docs/internals/DECISIONS.md).
+ *
+ * On the loop thread, the task's prepare() validates every item by the same rules as the state
+ * machine, sets its outcome, and calls bulk_decide(). If any item is refused, none is proposed,
+ * unless the request has partial=yes. OUTCOME_STALE means that the item already exists, and is not
+ * an error.
+ */
+struct bulk_input {
+    bool is_dry_run, is_partial; /* query arguments */
+    unsigned n_refused;          /* set by bulk_decide() */
+    void *more;                  /* private data of the task */
+};
+
+/* Creates a CALL_BULK whose input is a bulk_input with the request's query arguments, and notes the
+ * name of its file. Returns NULL when out of memory, or with 400 in @answer for a bad argument. */
+struct call *bulk_call(
+    const struct http_request *request, struct http_answer *answer, const struct call_task *task);
+
+bool bulk_is_refusal(enum outcome outcome);
+
+/* Marks the valid items as wanted, and counts the refused ones. Returns false if nothing is to be
+ * proposed. */
+bool bulk_decide(struct call *call);
+
+/* Formats a string into @arena. Returns NULL when out of memory. */
+__attribute__((format(printf, 2, 3))) const char *bulk_sentence(
+    struct arena *arena, const char *format, ...);
+
+/* bulk_results() returns the outcome of each item as JSON, in the order of the request body.
+ * bulk_answer_results() answers with them: 200, or 409 or 503 if the import failed. */
+json_t *bulk_results(const struct call *call);
+void bulk_answer_results(struct http_answer *answer, const struct call *call, json_t *results_take);
+
+/* Runs the call on the loop thread, and answers with the outcome of each item. */
+void bulk_answer(
+    const struct http_request *request, struct http_answer *answer, struct call *call_take);
+
+#endif

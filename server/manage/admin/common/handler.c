@@ -1,0 +1,237 @@
+#include "server/manage/admin/common/handler.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "server/config/values.h"
+
+static const struct query_limits some_rows = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
+static const struct query_limits many_rows = { .rows = ROWS_MAX, .ms = ROWS_LEASES_MS };
+
+static void refuse_call(struct http_answer *answer, int outcome, bool is_change)
+{
+    if (outcome == CALL_TIMEOUT) {
+        http_problemf(
+            answer,
+            MHD_HTTP_GATEWAY_TIMEOUT,
+            "the node did not answer in time%s",
+            is_change ? "; the change may still take effect: check before you try again" : "");
+    } else {
+        http_problemf(
+            answer,
+            MHD_HTTP_SERVICE_UNAVAILABLE,
+            "the node is stopping, or overloaded: at most %d requests can be pending",
+            CALLS_MAX);
+    }
+}
+
+static void refuse_ended(struct http_answer *answer)
+{
+    http_problem(answer, MHD_HTTP_UNAUTHORIZED, "the token or session has ended meanwhile", NULL);
+}
+
+/* This node may not know yet that a cluster token was removed, so the call has to check it. */
+static void name_token(const struct http_request *request, struct call *call)
+{
+    const struct token_ref token = credentials_token(&request->credentials);
+
+    call->has_token = tokens_is_of_cluster(&token);
+    memcpy(call->token, token.hash, sizeof call->token);
+}
+
+struct call *handler_call(
+    const struct http_request *request,
+    struct call *call_take,
+    unsigned wait_ms,
+    struct http_answer *answer)
+{
+    if (call_take == NULL) {
+        return NULL; /* an answer without a body is sent as "out of memory" */
+    }
+
+    /* Check the credentials again: parsing a long body, or waiting for the database, takes time.
+     * In this order, a cluster token that has just been removed cannot pass for one of the file. */
+    name_token(request, call_take);
+    if (!role_permits(credentials_role(&request->credentials), request->needed)) {
+        refuse_ended(answer);
+        return call_free(call_take);
+    }
+
+    const bool is_change = call_take->kind == CALL_PROPOSE || call_take->kind == CALL_BULK;
+
+    if (is_change) {
+        _Static_assert(sizeof call_take->author == HTTP_AUTHOR_MAX, "an author fits");
+        (void)http_author(request, call_take->author);
+    }
+
+    int r = call_make(request->calls, call_take, wait_ms);
+
+    if (r != 0) {
+        refuse_call(answer, r, is_change);
+        return call_free(call_take);
+    }
+    if (call_take->is_unauthorized) {
+        refuse_ended(answer);
+        return call_free(call_take);
+    }
+    return call_take;
+}
+
+void handler_query_error(struct http_answer *answer, int outcome, const char *error)
+{
+    if (outcome == QUERY_REFUSED) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
+    } else if (outcome == QUERY_TOO_LARGE) {
+        http_problem(answer, MHD_HTTP_CONTENT_TOO_LARGE, error, NULL);
+    } else if (outcome == QUERY_TOO_LONG) {
+        http_problem(answer, MHD_HTTP_REQUEST_TIMEOUT, "the statement took too long", NULL);
+    } else if (outcome == ROWS_BUSY) {
+        http_problemf(
+            answer,
+            MHD_HTTP_SERVICE_UNAVAILABLE,
+            "other database queries are ahead of this one (%d may wait, for %d seconds), or over "
+            "%u bytes of responses are unread; try again, or use another node",
+            QUERY_GATE_WAITING_MAX,
+            QUERY_GATE_WAIT_MS / 1000,
+            query_gate_held_max());
+    } else {
+        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+    }
+}
+
+int handler_run_gated(
+    const struct http_request *request,
+    const char *sql,
+    const struct query_limits *limits,
+    enum rows_shape shape,
+    struct rows *ret_rows)
+{
+    if (query_gate_enter(request->gate) != 0) {
+        *ret_rows = (struct rows){ .n = 0 };
+        return ROWS_BUSY;
+    }
+
+    int r = rows_run(request->database, sql, limits, shape, ret_rows);
+
+    query_gate_leave(request->gate);
+    return r;
+}
+
+void handler_answer_rows(
+    struct http_answer *answer, const struct rows *rows, const char *name, const char *next)
+{
+    char *body = NULL;
+    int n = asprintf(
+        &body,
+        "{\"columns\":%s,\"truncated\":%s,\"next\":%s,\"%s\":%s}\n",
+        rows->columns,
+        rows->is_truncated ? "true" : "false",
+        next == NULL ? "null" : next,
+        name,
+        rows->list);
+
+    http_answer_text(answer, n < 0 ? NULL : body);
+}
+
+/* A change that any node has acknowledged is in this node's memory, but reaches SQLite a moment
+ * later. If the call fails, the database is read as it is. */
+void handler_wait_for_database(const struct http_request *request)
+{
+    struct call *call = call_new(CALL_FRESH);
+
+    if (call != NULL) {
+        (void)call_make(request->calls, call, CALL_PING_WAIT_MS);
+    }
+    (void)call_free(call);
+}
+
+bool handler_read_flag(
+    const struct http_request *request, struct http_answer *answer, const char *name, bool *ret)
+{
+    const char *text = http_argument(request, name);
+    bool is_yes = text != NULL && strcmp(text, "yes") == 0;
+    char detail[64];
+
+    if (text != NULL && !is_yes && strcmp(text, "no") != 0) {
+        (void)snprintf(detail, sizeof detail, "%s: expected yes or no", name);
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
+        return false;
+    }
+    *ret = is_yes;
+    return true;
+}
+
+void handler_answer_list(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const char *sql,
+    const char *name)
+{
+    uint64_t offset = 0;
+    const char *text = http_argument(request, "offset");
+    char page[256];
+    char next[32];
+    struct rows rows;
+
+    if (text != NULL && !values_parse_number(text, INT32_MAX, &offset)) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "offset: expected a number", NULL);
+        return;
+    }
+    (void)snprintf(page, sizeof page, "%s LIMIT -1 OFFSET %llu", sql, (unsigned long long)offset);
+
+    handler_wait_for_database(request);
+
+    int r = handler_run_gated(request, page, &many_rows, ROWS_AS_OBJECTS, &rows);
+
+    if (r != 0) {
+        handler_query_error(answer, r, rows.error);
+        return;
+    }
+    (void)snprintf(next, sizeof next, "%llu", (unsigned long long)offset + rows.n);
+    handler_answer_rows(answer, &rows, name, rows.is_truncated ? next : NULL);
+    rows_deinit(&rows);
+}
+
+json_t *handler_find_row(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const char *sql,
+    const char *none)
+{
+    struct rows rows;
+
+    handler_wait_for_database(request);
+
+    int r = rows_run(request->database, sql, &some_rows, ROWS_AS_OBJECTS, &rows);
+
+    if (r != 0) {
+        handler_query_error(answer, r, rows.error);
+        return NULL;
+    }
+
+    json_t *list = json_loads(rows.list, 0, NULL);
+    json_t *row = json_incref(json_array_get(list, 0));
+
+    json_decref(list);
+    rows_deinit(&rows);
+    if (row == NULL) {
+        http_problem(answer, MHD_HTTP_NOT_FOUND, none, NULL);
+    }
+    return row;
+}
+
+bool handler_check_name(const char *name, struct http_answer *answer)
+{
+    /* A name of dots alone could not be removed again: clients resolve it in the path. */
+    if (token_name_is_good(name) && name[strspn(name, ".")] != '\0') {
+        return true;
+    }
+    http_problemf(
+        answer,
+        MHD_HTTP_BAD_REQUEST,
+        "name: expected 1 to %d lower-case letters, digits, hyphens, underscores and dots",
+        TOKEN_NAME_MAX);
+    return false;
+}

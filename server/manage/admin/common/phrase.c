@@ -1,0 +1,52 @@
+#include "server/manage/admin/common/phrase.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+/* Returns the full length of the value, like snprintf(). */
+static size_t write_value(const json_t *value, char *out, size_t size)
+{
+    if (json_is_integer(value)) {
+        return (size_t)snprintf(out, size, "%lld", (long long)json_integer_value(value));
+    }
+    return (size_t)snprintf(out, size, "%s", json_is_string(value) ? json_string_value(value) : "");
+}
+
+static bool is_set(const json_t *value)
+{
+    return json_is_true(value) || json_is_integer(value) || json_string_length(value) > 0;
+}
+
+const char *phrase_write(const char *pattern, const json_t *values, char out[PHRASE_MAX])
+{
+    size_t n = 0, part = 0;
+    bool is_whole = true;
+
+    for (const char *at = pattern; *at != '\0' && n < PHRASE_MAX - 1; at++) {
+        if (*at == '[') {
+            part = n;
+            is_whole = true;
+        } else if (*at == ']') {
+            n = is_whole ? n : part;
+        } else if (*at == '{' && (at[1] == '?' || at[1] == '!')) {
+            size_t n_key = strcspn(at + 2, "}");
+
+            is_whole =
+                is_whole && is_set(json_object_getn(values, at + 2, n_key)) == (at[1] == '?');
+            at += n_key + 2;
+        } else if (*at == '{') {
+            size_t n_key = strcspn(at + 1, "}");
+            size_t added =
+                write_value(json_object_getn(values, at + 1, n_key), out + n, PHRASE_MAX - n);
+
+            is_whole = is_whole && added > 0;
+            n += added;
+            at += n_key + 1;
+        } else {
+            out[n++] = *at;
+        }
+    }
+    out[n < PHRASE_MAX ? n : PHRASE_MAX - 1] = '\0';
+    return out;
+}

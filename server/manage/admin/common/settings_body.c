@@ -1,0 +1,123 @@
+#include "server/manage/admin/common/settings_body.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/strbuf.h"
+#include "proto/level.h"
+#include "proto/settings_table.h"
+#include "server/manage/admin/common/feature_level.h"
+
+struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer)
+{
+    struct config_problems *problems = calloc(1, sizeof *problems);
+    struct settings_file *settings = NULL;
+
+    if (problems != NULL &&
+        settings_file_parse(request->body, problems, &settings) == SETTINGS_FILE_INVALID) {
+        http_problem(
+            answer,
+            MHD_HTTP_UNPROCESSABLE_CONTENT,
+            "the settings have errors; nothing is changed",
+            handler_problems_json(problems));
+    }
+    free(problems);
+    return settings;
+}
+
+/* Appends the key of network.yaml that sets @field of proto/settings.proto. */
+static void add_key(struct strbuf *out, const char *field)
+{
+    static const char *const other_names[][2] = {
+        { "addresses6",                "address6"             },
+        { "boot",                      "boot-file of a pool"  },
+        { "changes_s",                 "keep-changes-for"     },
+        { "default_s",                 "lease-time of a pool" },
+        { "headroom_s",                "headroom"             },
+        { "ignores_remote_id",         "remote-id-is-switch"  },
+        { "max_s",                     "max"                  },
+        { "min_s",                     "min"                  },
+        { "networks",                  "so many networks"     },
+        { "other_macs",                "a list as hw-address" },
+        { "pools",                     "so many pools"        },
+        { "precedence",                "behind"               },
+        { "rebind",                    "rebind-time"          },
+        { "refuses_active_leasequery", "active"               },
+        { "renew",                     "renew-time"           },
+        { "requestors",                "leasequery"           },
+        { "requestors4",               "IPv4 in leasequery"   },
+        { "retire_s",                  "retire"               },
+        { "terms",                     "so long a match"      },
+        { "withheld",                  "send"                 },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(other_names); i++) {
+        field = strcmp(field, other_names[i][0]) == 0 ? other_names[i][1] : field;
+    }
+    for (; *field != '\0'; field++) {
+        strbuf_printf(out, "%c", *field == '_' ? '-' : *field);
+    }
+}
+
+static void add_keys(char detail[CALL_DETAIL_MAX], struct bytes encoded, unsigned in_force)
+{
+    const size_t n = strlen(detail);
+    struct strbuf out = strbuf_of(detail + n, CALL_DETAIL_MAX - n);
+    struct wire_newer newer = { .level = in_force };
+
+    wire_find_newer(&settings_message, encoded, &newer);
+    for (unsigned i = 0; i < newer.n; i++) {
+        strbuf_printf(&out, "%s", i == 0 ? "; or leave out: " : ", ");
+        add_key(&out, newer.names[i]);
+    }
+}
+
+struct levels_input {
+    unsigned needed, in_force;
+};
+
+/* A node that has not applied its first entries does not know the level yet. */
+static bool compare(struct call *call, const struct admin_sources *sources)
+{
+    struct levels_input *levels = call->input;
+
+    levels->in_force = store_level(sources->store);
+    call->has_majority = replica_has_majority(sources->replica);
+    if (levels->needed > levels->in_force && store_cluster_id(sources->store) != 0) {
+        call->result.outcome = OUTCOME_UNSUPPORTED;
+        feature_level_explain(call, sources, levels->needed);
+    }
+    return false;
+}
+
+bool settings_level_allows(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings)
+{
+    static const struct call_task task = { .prepare = compare };
+    struct call *call = call_new(CALL_READ);
+    struct levels_input *levels =
+        call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *levels);
+
+    if (levels == NULL) {
+        (void)call_free(call);
+        return false;
+    }
+    levels->needed = wire_encoded_level(&settings_message, settings->encoded);
+    if (settings->packed.n > 0 && levels->needed < LEVEL_OF_PACKED_SETTINGS) {
+        levels->needed = LEVEL_OF_PACKED_SETTINGS;
+    }
+    call->task = &task;
+    call->input = levels;
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+
+    const bool allows = call != NULL && call->result.outcome != OUTCOME_UNSUPPORTED;
+
+    if (call != NULL && !allows) {
+        add_keys(call->detail, settings->encoded, levels->in_force);
+        handler_answer_refusal(answer, call);
+    }
+    (void)call_free(call);
+    return allows;
+}

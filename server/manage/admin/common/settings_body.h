@@ -1,0 +1,20 @@
+#ifndef SERVER_ADMIN_COMMON_SETTINGS_BODY_H
+#define SERVER_ADMIN_COMMON_SETTINGS_BODY_H
+
+#include "server/config/settings_file.h"
+#include "server/manage/admin/common/handler.h"
+
+/* Reads new settings from the body of a request, and checks them against the cluster's feature
+ * level, for a change and its dry run alike. */
+
+/* Returns NULL with 422 in @answer if the text has errors, or when out of memory. */
+struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer);
+
+/* Returns whether the cluster can apply @settings. If not, @answer names the keys that are too
+ * new. */
+bool settings_level_allows(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings);
+
+#endif

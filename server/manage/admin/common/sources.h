@@ -1,0 +1,60 @@
+#ifndef SERVER_ADMIN_COMMON_SOURCES_H
+#define SERVER_ADMIN_COMMON_SOURCES_H
+
+#include "replication/event_log.h"
+#include "replication/replica.h"
+#include "server/config/node_file.h"
+#include "server/dhcp/exchange/exchange.h"
+#include "server/dhcp/io/udp.h"
+#include "server/services/hooks/hooks.h"
+
+struct host;
+struct joining;
+struct nameserver;
+struct mesh;
+struct udp6;
+struct ddns;
+struct destination_list;
+struct notify_board;
+struct outage_forecast;
+struct peer_addresses;
+
+/* What the API and the server process share about `leasehold recover`. */
+struct admin_recovery {
+    bool is_requested;           /* set by the API; the process then restarts */
+    char author[AUTHOR_MAX + 1]; /* of that request */
+};
+
+/* The parts of the running node that the API reads and changes. All are borrowed, and may be used
+ * only on the loop thread. */
+struct admin_sources {
+    const struct node_config *config;
+    const char *config_path; /* of its node.yaml */
+    struct peer_https https; /* as advertised */
+    const char *database;    /* path of the SQLite file */
+    struct store *store;
+    struct replica *replica;
+    const struct host *host;
+    struct mesh *mesh;
+    const struct joining *joining;               /* NULL without `tls: auto` */
+    const struct peer_addresses *peer_addresses; /* may be NULL */
+    struct udp *udp;
+    struct udp6 *const *udp6; /* may be NULL; *udp6 is NULL while DHCPv6 is off */
+    struct exchanges *exchanges;
+    struct event_log *event_log;
+    const struct hooks *hooks;
+    struct notify_board *board;                  /* notifications; may be NULL */
+    const struct destination_list *destinations; /* admin_new() sets it */
+    const struct nameserver *nameserver;
+    const struct ddns *ddns;
+    const struct routes *routes; /* this and the next three may all be NULL */
+    const struct advertisements *advertisements;
+    struct named_prefixes *named_prefixes;
+    const struct leasequery *leasequery;
+    const bool *settings_are_coming;  /* this node is about to apply the initial settings */
+    struct admin_recovery *recovery;  /* NULL: the process cannot recover */
+    struct outage_forecast *forecast; /* kept between two status requests */
+    const char *const *backup_error;  /* of the last scheduled backup; NULL at either level: none */
+};
+
+#endif

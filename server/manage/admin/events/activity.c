@@ -1,0 +1,316 @@
+#include "server/manage/admin/events/activity.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/own.h"
+#include "server/config/values.h"
+#include "server/manage/admin/common/event_text.h"
+#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/common/recent_events.h"
+#include "server/manage/admin/events/removed_reservation.h"
+#include "server/manage/admin/leases/oui.h"
+#include "server/services/json/member.h"
+
+/*
+ * GET /v1/activity: cluster events and operator actions, newest first.
+ *
+ * Below the feature level of the audit log, blocks (deny list entries), reservations and labels
+ * (operators' names for clients) raised no event. Rows of that time record author and time, so they
+ * are listed for as long as they exist.
+ */
+
+enum {
+    ACTIVITY_ROWS = 100,
+    ACTIVITY_ROWS_MAX = 1000,
+    NAMED_LEASES = 100000, /* leases scanned for host names; MAC addresses have no index */
+};
+
+static const struct query_limits limits = { .rows = ACTIVITY_ROWS_MAX + 1, .ms = ROWS_SQL_MS };
+
+/* Selects the newest rows without an event in the base table, so that the view is evaluated only
+ * for these. */
+#define NEWEST(table, condition)                                                   \
+    " WHERE version BETWEEN (SELECT min(version) FROM (SELECT version FROM " table \
+    " WHERE version <= (SELECT unaudited FROM wanted) AND " condition              \
+    " ORDER BY version DESC LIMIT (SELECT n FROM wanted))) AND (SELECT unaudited FROM wanted)"
+
+/* `wanted` has the number of rows, whether events without an author count, and the last log index
+ * without an audit log. */
+/* clang-format off */
+static const char statement[] =
+    "SELECT at, kind, node, fields, NULL AS author, NULL AS comment, NULL AS label, NULL AS address,"
+    " NULL AS network, NULL AS hw_address, NULL AS hostname, NULL AS value, sequence FROM events"
+    " WHERE sequence IN (SELECT sequence FROM " RECENT_EVENTS_SQL(
+    "   (SELECT everything FROM wanted)"
+    "   OR k IN ('settings-changed', 'level-raised', 'address-key-changed')", "(SELECT n FROM wanted)")
+    "  UNION SELECT sequence FROM (SELECT sequence FROM event INDEXED BY event_of_change"
+    "   WHERE author IS NOT NULL ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
+    "  ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
+    " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment, NULL,"
+    " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value,"
+    " NULL FROM block_rows" NEWEST("block", "1") " AND origin = 'command'"
+    " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, NULL, label, NULL, NULL,"
+    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL FROM label_rows" NEWEST("label", "1")
+    " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, NULL, address, network,"
+    " hw_address, hostname, client_id, NULL FROM reservations"
+    NEWEST("reservation", "origin = 'command'") " AND origin = 'command'"
+    " ORDER BY at DESC, sequence DESC LIMIT (SELECT n FROM wanted)";
+/* clang-format on */
+
+char *activity_sql(unsigned n, bool is_by_people)
+{
+    char *sql = NULL;
+
+    if (asprintf(
+            &sql,
+            "WITH wanted (n, everything, unaudited) AS (SELECT %u, %d, "
+            "coalesce(min(applied_index), 1 << 62) FROM feature_level WHERE level = %d) %s",
+            n,
+            !is_by_people,
+            LEVEL_OF_AUDIT,
+            statement) < 0) {
+        return NULL;
+    }
+    return sql;
+}
+
+/* Runs @sql_take and returns its rows. Returns NULL if @sql_take is NULL, or with @answer filled in
+ * if the query fails. */
+static json_t *rows_of(
+    const struct http_request *request, struct http_answer *answer, char *sql_take)
+{
+    struct rows rows;
+    json_t *list = NULL;
+
+    if (sql_take == NULL) {
+        return NULL;
+    }
+
+    int r = rows_run(request->database, sql_take, &limits, ROWS_AS_OBJECTS, &rows);
+
+    free(sql_take);
+    if (r != 0) {
+        handler_query_error(answer, r, rows.error);
+        return NULL;
+    }
+    list = json_loads(rows.list, 0, NULL);
+    rows_deinit(&rows);
+    return list;
+}
+
+/* Writes the MAC addresses of @entries as a list of SQL blobs. Returns false if there are none. */
+static bool print_macs(FILE *out, const json_t *entries)
+{
+    bool has_any = false;
+
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const char *at =
+            json_string_value(json_object_get(json_array_get(entries, i), "hw_address"));
+
+        if (at == NULL || strlen(at) % 3 != 2 || at[strspn(at, "0123456789abcdef:")] != '\0') {
+            continue;
+        }
+        (void)fputs(", x'", out);
+        for (size_t k = 0; k < strlen(at); k += 3) {
+            (void)fprintf(out, "%.2s", at + k);
+        }
+        (void)fputc('\'', out);
+        has_any = true;
+    }
+    return has_any;
+}
+
+/* Builds the query for the names of the clients in @entries. A label overrides the host name. */
+static char *names_sql(const json_t *entries)
+{
+    char *sql = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&sql, &size);
+
+    if (out == NULL) {
+        return NULL;
+    }
+    (void)fputs("WITH macs AS (SELECT address FROM (SELECT address, hw_address FROM lease", out);
+    (void)fprintf(out, " LIMIT %d) WHERE hw_address IN (NULL", NAMED_LEASES);
+    (void)fputs(print_macs(out, entries) ? ")" : ") LIMIT 0", out);
+    (void)fputs(
+        "), named AS (SELECT hw_address, hostname FROM leases WHERE address_n IN macs"
+        " LIMIT (SELECT count(*) FROM macs))" /* stops the scan at the last match */
+        " SELECT hw_address, coalesce((SELECT label FROM label_rows WHERE kind = 'hw-address'"
+        " AND value = hw_address), hostname) AS name FROM named",
+        out);
+    if (fclose(out) != 0) {
+        free(sql);
+        return NULL;
+    }
+    return sql;
+}
+
+static bool is_warning(const json_t *kind)
+{
+    static const char *const levels[][2] = {
+#define EVENT(id, name, level, text) { name, #level },
+#include "base/events.def"
+#undef EVENT
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(levels); i++) {
+        if (strcmp(levels[i][0], json_string_value(kind)) == 0) {
+            return strcmp(levels[i][1], "INFO") != 0;
+        }
+    }
+    return false;
+}
+
+/* Returns what people or clients have named in an event, which a translation must keep. */
+static json_t *names_in(const json_t *values)
+{
+    static const char *const keys[] = { "author",          "name",          "hostname",
+                                        "label",           "comment",       "vendor",
+                                        "network",         "account",       "token",
+                                        "interface",       "former-name",   "former-label",
+                                        "former-hostname", "former-comment" };
+    json_t *names = json_array();
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        json_t *value = json_object_get(values, keys[i]);
+
+        if (json_string_length(value) > 0) {
+            (void)json_array_append(names, value);
+        }
+    }
+    return names;
+}
+
+/* Returns the API entry for @values, after adding the client's name and vendor to them. */
+static json_t *entry_of(const struct http_request *request, json_t *values, const json_t *names)
+{
+    static const char *const keys[] = {
+        "at", "kind", "author", "network", "address", "hw_address"
+    };
+    json_t *entry = json_object();
+
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const json_t *row = json_array_get(names, i);
+
+        if (json_equal(json_object_get(row, "hw_address"), json_object_get(values, "hw_address"))) {
+            (void)json_object_set(values, "name", json_object_get(row, "name"));
+        }
+    }
+    oui_add(values);
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        json_t *value = json_object_get(values, keys[i]);
+
+        (void)json_object_set(entry, keys[i], json_string_length(value) > 0 ? value : json_null());
+    }
+    (void)json_object_set_new(entry, "text", event_sentence(values));
+    (void)json_object_set_new(entry, "names", names_in(values));
+    (void)json_object_set_new(
+        entry, "warning", json_boolean(is_warning(json_object_get(values, "kind"))));
+    if (strcmp(member_text(values, "kind"), "reservation-removed") == 0) {
+        (void)json_object_set_new(entry, "reservation", removed_reservation_json(request, values));
+    }
+    return entry;
+}
+
+/* Lists the events that wait for quorum, oldest first. Their times are those of the host's clock,
+ * because cluster time is behind on a node that has started without quorum. */
+static bool read_waiting(struct call *call, const struct admin_sources *sources)
+{
+    struct event_log_waiting e;
+    char at[INSTANT_TEXT_MAX];
+    struct timespec now;
+
+    if (replica_has_majority(sources->replica) || clock_gettime(CLOCK_REALTIME, &now) != 0) {
+        return false;
+    }
+    call->json = json_array();
+    for (unsigned i = 0; event_log_waiting(sources->event_log, i, &e); i++) {
+        const int64_t ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 - e.age_ms;
+        json_t *row = json_pack(
+            "{s:s, s:s%}", "kind", e.kind, "fields", (const char *)e.fields.at, e.fields.n);
+
+        (void)instant_format(
+            (struct instant){ ms - ms % 1000 }, at); /* so that it does not jitter */
+        (void)json_object_set_new(row, "at", json_string(at));
+        (void)json_object_set_new(row, "node", json_integer(sources->config->node));
+        (void)json_array_append_new(call->json, row);
+    }
+    return false;
+}
+
+/* Puts those before the rows of @list, or it would show nothing of an outage while that lasts. */
+static void add_waiting(const struct http_request *request, json_t *list)
+{
+    static const struct call_task task = { read_waiting, NULL };
+    struct call *call = call_new(CALL_READ);
+
+    if (call == NULL) {
+        return;
+    }
+    call->task = &task;
+    if (call_make(request->calls, call, CALL_PING_WAIT_MS) == 0) {
+        for (size_t i = 0; i < json_array_size(call->json); i++) {
+            (void)json_array_insert_new(list, 0, json_deep_copy(json_array_get(call->json, i)));
+        }
+    }
+    (void)call_free(call);
+}
+
+/* Answers with the first @limit rows of @list, which it converts in place. */
+static void answer_activity(
+    const struct http_request *request, struct http_answer *answer, json_t *list, size_t limit)
+{
+    const bool has_more = json_array_size(list) > limit;
+    json_t *names = NULL;
+
+    while (json_array_size(list) > limit) {
+        (void)json_array_remove(list, limit);
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        (void)json_array_set_new(list, i, event_values(json_array_get(list, i)));
+    }
+    names = rows_of(request, answer, names_sql(list));
+    if (names == NULL) {
+        return;
+    }
+    oui_refresh();
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        (void)json_array_set_new(list, i, entry_of(request, json_array_get(list, i), names));
+    }
+    json_decref(names);
+    http_answer_json(
+        answer, MHD_HTTP_OK, json_pack("{s:O, s:b}", "activity", list, "truncated", has_more));
+}
+
+void api_list_activity(const struct http_request *request, struct http_answer *answer)
+{
+    const char *by = http_argument(request, "by"), *limit_text = http_argument(request, "limit");
+    uint64_t limit = ACTIVITY_ROWS;
+
+    if ((by != NULL && strcmp(by, "people") != 0) ||
+        (limit_text != NULL &&
+         (!values_parse_number(limit_text, ACTIVITY_ROWS_MAX, &limit) || limit == 0)) ||
+        (unsigned)(by != NULL) + (limit_text != NULL) != http_n_arguments(request)) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "expected by=people, limit from 1 to 1000, and no other key",
+            NULL);
+        return;
+    }
+    handler_wait_for_database(request);
+
+    json_t *list = rows_of(request, answer, activity_sql((unsigned)limit + 1, by != NULL));
+
+    if (list != NULL && by == NULL) {
+        add_waiting(request, list);
+    }
+    if (list != NULL) {
+        answer_activity(request, answer, list, (size_t)limit);
+    }
+    json_decref(list);
+}

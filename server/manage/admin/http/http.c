@@ -1,0 +1,914 @@
+#include "server/manage/admin/http/http.h"
+
+#include <netinet/in.h>
+#include <pwd.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/err.h"
+#include "base/log.h"
+#include "base/memory.h"
+#include "base/monotonic.h"
+#include "base/printable.h"
+#include "base/priority.h"
+#include "base/strbuf.h"
+#include "server/manage/admin/http/browser.h"
+#include "server/manage/admin/http/certificate.h"
+#include "server/manage/admin/http/connections.h"
+#include "server/manage/admin/http/deputy.h"
+#include "server/manage/admin/http/kea_http.h"
+#include "server/manage/admin/http/plain_http.h"
+#include "server/manage/admin/http/source.h"
+#include "server/services/json/bounded.h"
+
+struct http {
+    struct MHD_Daemon *daemon;
+    struct calls *calls;
+    const char *database;
+    struct query_gate *gate;
+    struct pool_rows *pools;
+    struct lease_cache *leases;
+    struct sql_process_config sql_process;
+    struct tokens *tokens;
+    struct sessions *sessions;
+    struct oidc *oidc;
+    const struct node_https *https;
+    uint32_t node;
+    int64_t started_ms;
+    char cookie[32];
+    http_dispatch *dispatch;
+    struct connections connections; /* enforces the connection limit */
+};
+
+/* The state of a request while its body is being received. */
+struct incoming {
+    const struct http_route *route; /* NULL: answered with 404 or 405 */
+    char *body;
+    size_t n;
+    bool is_too_long;
+    const char *foreign; /* the refusal of a cross-site request; else NULL */
+    struct ip4 from;
+    int access;         /* 0, or a tokens_outcome */
+    struct grant grant; /* its author is empty on the unix socket */
+    struct credentials credentials;
+};
+
+static const char *header_of(struct MHD_Connection *connection, const char *name)
+{
+    return MHD_lookup_connection_value(connection, MHD_HEADER_KIND, name);
+}
+
+const char *http_header(const struct http_request *request, const char *name)
+{
+    return header_of(request->connection, name);
+}
+
+/* Returns the descriptor, or -1. Keep no MHD_ConnectionInfo: the next query may overwrite it. */
+static int socket_of(struct MHD_Connection *connection)
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+
+    return info == NULL ? -1 : info->connect_fd;
+}
+
+const char *http_author(const struct http_request *request, char *out)
+{
+    const int fd = socket_of(request->connection);
+    struct ucred peer = { 0 };
+    socklen_t n = sizeof peer;
+    struct passwd record;
+    struct passwd *found = NULL;
+    char buffer[4096];
+
+    out[0] = '\0';
+    if (request->author != NULL) {
+        (void)snprintf(out, HTTP_AUTHOR_MAX, "%s", request->author);
+        return out;
+    }
+    if (fd < 0 || getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &n) != 0 ||
+        deputy_author(peer.pid, out, HTTP_AUTHOR_MAX)) {
+        return out;
+    }
+    if (getpwuid_r(peer.uid, &record, buffer, sizeof buffer, &found) == 0 && found != NULL) {
+        (void)snprintf(out, HTTP_AUTHOR_MAX, "%s", found->pw_name);
+    } else {
+        (void)snprintf(out, HTTP_AUTHOR_MAX, "user %u", (unsigned)peer.uid);
+    }
+    return out;
+}
+
+/* Non-ASCII characters are escaped as \uNNNN, so that control and bidirectional characters in
+ * client data cannot affect a terminal. */
+static void answer_with(
+    struct http_answer *answer, unsigned status, const char *type, json_t *json_take)
+{
+    answer->status = status;
+    answer->type = type;
+    answer->body =
+        json_take == NULL ? NULL : json_dumps(json_take, JSON_COMPACT | JSON_ENSURE_ASCII);
+    json_decref(json_take);
+}
+
+void http_answer_json(struct http_answer *answer, unsigned status, json_t *json_take)
+{
+    answer_with(answer, status, "application/json", json_take);
+}
+
+void http_answer_text(struct http_answer *answer, char *text_take)
+{
+    answer->status = MHD_HTTP_OK;
+    answer->type = "application/json";
+    answer->body = text_take;
+}
+
+static const char *title_of(unsigned status)
+{
+    const char *title = MHD_get_reason_phrase_for(status);
+
+    return title == NULL ? "Error" : title;
+}
+
+void http_problem(
+    struct http_answer *answer, unsigned status, const char *detail, json_t *more_take)
+{
+    json_t *problem = json_pack(
+        "{s:s, s:s, s:i, s:s}",
+        "type",
+        "about:blank",
+        "title",
+        title_of(status),
+        "status",
+        (int)status,
+        "detail",
+        detail);
+
+    if (problem != NULL && more_take != NULL) {
+        (void)json_object_update(problem, more_take);
+    }
+    json_decref(more_take);
+    answer_with(answer, status, "application/problem+json", problem);
+}
+
+void http_problemf(struct http_answer *answer, unsigned status, const char *format, ...)
+{
+    char detail[512];
+    va_list args;
+
+    va_start(args, format);
+    (void)vsnprintf(detail, sizeof detail, format, args);
+    va_end(args);
+    http_problem(answer, status, detail, NULL);
+}
+
+static void refuse_route(struct http_answer *answer, const char *path)
+{
+    http_route_methods(path, answer->allow);
+    if (answer->allow[0] != '\0') {
+        http_problem(
+            answer, MHD_HTTP_METHOD_NOT_ALLOWED, "this method is not allowed for this path", NULL);
+    } else {
+        http_problem(answer, MHD_HTTP_NOT_FOUND, "the API has no such path", NULL);
+    }
+}
+
+/* --- query arguments and JSON bodies --- */
+
+/* Returns the raw value of the first argument @name, which is also NULL if it has no `=`. */
+static const char *first_value(const struct http_request *request, const char *name, bool *ret_has)
+{
+    const char *value = NULL;
+    size_t n = 0;
+
+    *ret_has =
+        MHD_lookup_connection_value_n(
+            request->connection, MHD_GET_ARGUMENT_KIND, name, strlen(name), &value, &n) == MHD_YES;
+    return value;
+}
+
+const char *http_argument(const struct http_request *request, const char *name)
+{
+    bool is_there = false;
+    const char *value = first_value(request, name, &is_there);
+
+    return is_there && value == NULL ? "" : value;
+}
+
+unsigned http_n_arguments(const struct http_request *request)
+{
+    int n = MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, NULL, NULL);
+
+    return n < 0 ? 0 : (unsigned)n;
+}
+
+struct unknown_argument {
+    bool (*is_known)(const char *name);
+    const char *name;
+};
+
+static enum MHD_Result find_unknown_argument(
+    void *data, enum MHD_ValueKind kind, const char *name, const char *value)
+{
+    struct unknown_argument *u = data;
+
+    (void)kind;
+    (void)value;
+    u->name = u->is_known(name) ? NULL : name;
+    return u->name == NULL ? MHD_YES : MHD_NO;
+}
+
+const char *http_unknown_argument(
+    const struct http_request *request, bool (*is_known)(const char *name))
+{
+    struct unknown_argument u = { .is_known = is_known };
+
+    (void)MHD_get_connection_values(
+        request->connection, MHD_GET_ARGUMENT_KIND, find_unknown_argument, &u);
+    return u.name;
+}
+
+json_t *http_json_body(const struct http_request *request, struct http_answer *answer)
+{
+    json_error_t error;
+    const unsigned most = request->needed == ROLE_READ ? 4 * BOUNDED_MESSAGE : BOUNDED_BODY;
+    json_t *body =
+        bounded_load(request->body, 0, memory_limit(most, MEMORY_FOR_REQUEST_BODY), &error);
+    char cause[JSON_ERROR_TEXT_LENGTH];
+    char detail[2 * JSON_ERROR_TEXT_LENGTH];
+
+    if (body == NULL && error.line == 0) {
+        http_problemf(
+            answer, MHD_HTTP_CONTENT_TOO_LARGE, "the body has %s; send less at a time", error.text);
+    } else if (body == NULL) {
+        (void)snprintf(
+            detail,
+            sizeof detail,
+            "the body is not valid JSON: line %d, column %d: %s",
+            error.line,
+            error.column,
+            printable(bytes_of_text(error.text), cause, sizeof cause));
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
+    }
+    return body;
+}
+
+/* --- validation of modifying requests --- */
+
+static bool is_known(const struct http_route *route, const char *argument)
+{
+    for (unsigned i = 0; i < API_ARGUMENTS_MAX && route->takes.arguments[i] != NULL; i++) {
+        /* case-insensitive, as libmicrohttpd's own lookup is */
+        if (strcasecmp(route->takes.arguments[i], argument) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct argument_check {
+    const struct http_request *request;
+    const struct http_route *route;
+    const char *name, *fault; /* of the first invalid argument */
+};
+
+static enum MHD_Result check_argument(
+    void *data, enum MHD_ValueKind kind, const char *name, const char *value)
+{
+    struct argument_check *j = data;
+    bool is_there = false;
+
+    (void)kind;
+    j->name = name;
+    if (!is_known(j->route, name)) {
+        j->fault = "this request does not know it";
+    } else if (first_value(j->request, name, &is_there) != value) {
+        j->fault = "it is there twice";
+    }
+    return j->fault == NULL ? MHD_YES : MHD_NO;
+}
+
+static void refuse_argument(struct http_answer *answer, const struct argument_check *j)
+{
+    char name[64];
+    char detail[256];
+    struct strbuf text = strbuf_of(detail, sizeof detail);
+
+    strbuf_printf(
+        &text,
+        "%s: %s; nothing is changed; expected ",
+        printable(bytes_of_text(j->name), name, sizeof name),
+        j->fault);
+    for (unsigned i = 0; i < API_ARGUMENTS_MAX && j->route->takes.arguments[i] != NULL; i++) {
+        strbuf_printf(&text, "%s%s", i > 0 ? ", " : "", j->route->takes.arguments[i]);
+    }
+    if (j->route->takes.arguments[0] == NULL) {
+        strbuf_printf(&text, "none");
+    }
+    http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
+}
+
+static bool is_in(const char *const names[API_MEMBERS_MAX], const char *name)
+{
+    for (unsigned i = 0; i < API_MEMBERS_MAX && names[i] != NULL; i++) {
+        if (strcmp(names[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Answers with 400. @member is the invalid one, or NULL if the body is not an object. */
+static void refuse_body(
+    struct http_answer *answer, const struct http_route *route, const char *member)
+{
+    char detail[320];
+    char shown[48];
+    struct strbuf text = strbuf_of(detail, sizeof detail);
+
+    for (unsigned i = 0; i < 2 * API_MEMBERS_MAX; i++) {
+        bool is_flag = i >= API_MEMBERS_MAX;
+        const char *name = (is_flag ? route->takes.flags : route->takes.texts)[i % API_MEMBERS_MAX];
+
+        if (name != NULL) {
+            strbuf_printf(
+                &text,
+                "%s \"%s\" (%s)",
+                text.n == 0 ? "expected nothing, or a JSON object with" : " and",
+                name,
+                is_flag ? "true or false" : "a text");
+        }
+    }
+    if (text.n == 0) {
+        strbuf_printf(&text, "expected no body");
+    }
+    if (member != NULL) {
+        (void)printable(bytes_of_text(member), shown, sizeof shown);
+        strbuf_printf(&text, "; the member \"%s\" does not fit", shown);
+    }
+    strbuf_printf(&text, "; nothing is changed");
+    http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
+}
+
+/* Parses the body into request->object. An empty object is always accepted: many HTTP clients send
+ * one for "no parameters". */
+static bool read_object(
+    struct http_request *request, const struct http_route *route, struct http_answer *answer)
+{
+    const char *name = NULL;
+    json_t *value = NULL;
+
+    if (request->body.n == 0) {
+        return true;
+    }
+    request->object = http_json_body(request, answer);
+    if (request->object != NULL && !json_is_object(request->object)) {
+        refuse_body(answer, route, NULL);
+    }
+    json_object_foreach(request->object, name, value)
+    {
+        if (!(json_is_boolean(value) && is_in(route->takes.flags, name)) &&
+            !(json_is_string(value) && is_in(route->takes.texts, name))) {
+            refuse_body(answer, route, name);
+            return false;
+        }
+    }
+    return json_is_object(request->object);
+}
+
+/*
+ * Checks that a modifying request has only arguments and body members that @route accepts, so that
+ * a misspelt dry-run changes nothing. Returns false with @answer filled in. The caller frees
+ * request->object.
+ */
+static bool check_change(
+    struct http_request *request, const struct http_route *route, struct http_answer *answer)
+{
+    struct argument_check j = { .request = request, .route = route };
+
+    if (strcmp(route->method, "GET") == 0 || route->role == ROLE_READ) {
+        return true;
+    }
+    (void)MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, check_argument, &j);
+    if (j.fault != NULL) {
+        refuse_argument(answer, &j);
+        return false;
+    }
+    return route->takes.body_max > 0 || read_object(request, route, answer);
+}
+
+/* --- responses --- */
+
+enum { BLOCK_SIZE = 64 * 1024 };
+
+/* A response body until the caller has read it. The query gate counts its memory meanwhile. A long
+ * download, such as a snapshot, is aborted when the token or session of its request ends. */
+struct sent_body {
+    struct query_gate *gate;
+    struct credentials credentials;
+    enum role needed;
+    char *body;
+    size_t n;
+};
+
+static void free_body(void *data)
+{
+    struct sent_body *s = data;
+
+    query_gate_release(s->gate, s->n);
+    free(s->body);
+    free(s);
+}
+
+static ssize_t read_block(void *data, uint64_t at, char *out, size_t max)
+{
+    const struct sent_body *s = data;
+    size_t n = s->n - at < max ? (size_t)(s->n - at) : max;
+
+    if (!role_permits(credentials_role(&s->credentials), s->needed)) {
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    }
+    memcpy(out, s->body + at, n);
+    return (ssize_t)n;
+}
+
+/* Takes the body of @answer. Returns NULL when out of memory. */
+static struct MHD_Response *make_response(
+    const struct http_request *request, const struct http_answer *answer)
+{
+    struct sent_body *s = malloc(sizeof *s);
+    struct MHD_Response *response = NULL;
+
+    if (s == NULL) {
+        free(answer->body);
+        return NULL;
+    }
+    *s = (struct sent_body){
+        .gate = request->gate,
+        .credentials = request->credentials,
+        .needed = request->needed,
+        .body = answer->body,
+        .n = answer->n > 0 ? answer->n : strlen(answer->body),
+    };
+    query_gate_hold(s->gate, s->n);
+    response =
+        request->tokens != NULL && s->n > BLOCK_SIZE
+            ? MHD_create_response_from_callback(s->n, BLOCK_SIZE, read_block, s, free_body)
+            : MHD_create_response_from_buffer_with_free_callback_cls(s->n, s->body, free_body, s);
+    if (response == NULL) {
+        free_body(s);
+    }
+    return response;
+}
+
+static enum MHD_Result send_stream(struct MHD_Connection *connection, struct http_answer *answer)
+{
+    browser_add_headers(answer->stream);
+
+    enum MHD_Result r = MHD_queue_response(connection, answer->status, answer->stream);
+
+    MHD_destroy_response(answer->stream);
+    return r;
+}
+
+static enum MHD_Result send_answer(const struct http_request *request, struct http_answer *answer)
+{
+    static char no_memory[] = "{\"type\":\"about:blank\",\"title\":\"Internal Server Error\","
+                              "\"status\":500,\"detail\":\"out of memory\"}\n";
+    bool has_body = answer->body != NULL;
+    struct MHD_Response *response =
+        has_body
+            ? make_response(request, answer)
+            : MHD_create_response_from_buffer(strlen(no_memory), no_memory, MHD_RESPMEM_PERSISTENT);
+    char etag[32];
+
+    if (response == NULL) {
+        return MHD_NO;
+    }
+    (void)MHD_add_response_header(
+        response,
+        MHD_HTTP_HEADER_CONTENT_TYPE,
+        has_body ? answer->type : "application/problem+json");
+    browser_add_headers(response);
+    if (answer->etag != 0) {
+        (void)snprintf(etag, sizeof etag, "\"%llu\"", (unsigned long long)answer->etag);
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ETAG, etag);
+    }
+    if (answer->allow[0] != '\0') {
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, answer->allow);
+    }
+    if (answer->cookie[0] != '\0') {
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_SET_COOKIE, answer->cookie);
+    }
+    if (has_body && answer->status == MHD_HTTP_UNAUTHORIZED) {
+        (void)MHD_add_response_header(
+            response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer realm=\"leasehold\"");
+    }
+    if (has_body && answer->status == MHD_HTTP_TOO_MANY_REQUESTS) {
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_RETRY_AFTER, "60");
+    }
+
+    enum MHD_Result r = MHD_queue_response(
+        request->connection, has_body ? answer->status : MHD_HTTP_INTERNAL_SERVER_ERROR, response);
+
+    MHD_destroy_response(response);
+    return r;
+}
+
+/* --- authentication --- */
+
+static void protect_connection(struct http *h, struct MHD_Connection *connection, bool is_known)
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+
+    if (info != NULL && info->socket_context != NULL) {
+        connections_protect(&h->connections, info->socket_context, is_known);
+    }
+}
+
+const char *http_check_origin(struct MHD_Connection *connection, bool is_change)
+{
+    if (!browser_is_same_origin(
+            header_of(connection, "Host"),
+            header_of(connection, "Origin"),
+            header_of(connection, "Sec-Fetch-Site"))) {
+        return "a session is for this node's own page, and this request has another Origin; a "
+               "reverse proxy must serve HTTPS, and pass on the browser's Host header";
+    }
+    if (is_change &&
+        !browser_is_guarded_type(header_of(connection, MHD_HTTP_HEADER_CONTENT_TYPE))) {
+        return "a session is for this node's own page, whose changes have Content-Type: "
+               "application/json";
+    }
+    return NULL;
+}
+
+static bool is_kea(const struct incoming *in)
+{
+    return in->route != NULL && in->route->takes.is_kea;
+}
+
+static void check_token(struct http *h, struct MHD_Connection *connection, struct incoming *in)
+{
+    const char *shown = header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION);
+    char bearer[KEA_HTTP_BEARER_MAX];
+    struct token_identity identity;
+
+    shown = is_kea(in) ? kea_http_as_bearer(shown, bearer) : shown;
+    in->access = tokens_check(h->tokens, shown, in->from, monotonic_ms(), &identity);
+    if (in->access == 0) {
+        in->credentials.token = tokens_ref(h->tokens, shown);
+        in->grant.role = identity.role;
+        (void)snprintf(in->grant.author, sizeof in->grant.author, "token %s", identity.name);
+    }
+}
+
+/* Authenticates the request by its headers, before any of the body is stored. */
+static void authenticate(
+    struct http *h, struct MHD_Connection *connection, const char *method, struct incoming *in)
+{
+    const char *secret = MHD_lookup_connection_value(connection, MHD_COOKIE_KIND, h->cookie);
+    bool is_change = strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0;
+    /* Another scheme is meant for a proxy that asks for a password of its own. */
+    bool has_token = tokens_bearer(header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION)) != NULL;
+
+    in->from = source_address(connection, h->https);
+    if (h->tokens == NULL) {
+        in->grant.role = ROLE_ADMIN;
+        if (!browser_is_ours(header_of(connection, "Host"), header_of(connection, "Origin"))) {
+            in->foreign = "a page of another site may not send requests to this node";
+        }
+    } else if (secret == NULL || is_kea(in) || has_token) {
+        check_token(h, connection, in);
+    } else {
+        /* A bad cookie is no failed attempt: open tabs send a stale one after each restart. */
+        in->credentials = sessions_credentials(h->sessions, secret);
+        in->access = sessions_find(&in->credentials, moment_now(), &in->grant) ? 0 : TOKENS_UNKNOWN;
+        in->foreign = http_check_origin(connection, is_change);
+    }
+    if (in->access == 0) {
+        protect_connection(h, connection, true);
+    }
+}
+
+static bool is_authorized(const struct incoming *in)
+{
+    bool is_for_all = in->route != NULL && in->route->role == ROLE_NONE;
+
+    return in->foreign == NULL &&
+           (is_for_all || (in->access == 0 &&
+                           (in->route == NULL || role_permits(in->grant.role, in->route->role))));
+}
+
+static void refuse_access(struct http_answer *answer, const struct incoming *in)
+{
+    bool is_session = in->credentials.sessions != NULL;
+
+    if (in->foreign != NULL) {
+        http_problem(answer, MHD_HTTP_FORBIDDEN, in->foreign, NULL);
+    } else if (in->access == TOKENS_TOO_MANY) {
+        http_problem(answer, MHD_HTTP_TOO_MANY_REQUESTS, HTTP_TOO_MANY_GUESSES, NULL);
+    } else if (in->access == TOKENS_EXPIRED) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, HTTP_TOKEN_EXPIRED, NULL);
+    } else if (in->access != 0 && is_session) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, "the session has ended; sign in again", NULL);
+    } else if (in->access != 0 && is_kea(in)) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, KEA_HTTP_NO_TOKEN, NULL);
+    } else if (in->access != 0) {
+        http_problem(
+            answer,
+            MHD_HTTP_UNAUTHORIZED,
+            "expected a header \"Authorization: Bearer TOKEN\" with a token that is known here",
+            NULL);
+    } else {
+        http_problemf(
+            answer,
+            MHD_HTTP_FORBIDDEN,
+            "this needs the role %s; the %s has the role %s",
+            in->route->role == ROLE_PREFIX ? "admin or prefix" : role_name(in->route->role),
+            is_session ? "session" : "token",
+            role_name(in->grant.role));
+    }
+}
+
+/* Checks the token or session again: it may have expired, or lost its role, since the headers
+ * arrived. */
+static void check_again(struct incoming *in)
+{
+    if (in->access == 0) {
+        in->grant.role = credentials_role(&in->credentials);
+        in->access = in->grant.role == ROLE_NONE ? TOKENS_UNKNOWN : 0;
+    }
+}
+
+/* Replaces the result of a read with an error if the credentials expired while the query ran, which
+ * can take seconds. The result of a change is always sent. */
+static void withhold_if_ended(struct incoming *in, struct http_answer *answer)
+{
+    if (answer->stream != NULL || answer->is_of_change ||
+        (in->route->role != ROLE_READ && strcmp(in->route->method, "GET") != 0)) {
+        return;
+    }
+    check_again(in);
+    if (!is_authorized(in)) {
+        free(answer->body);
+        *answer = (struct http_answer){ .body = NULL };
+        refuse_access(answer, in);
+    }
+}
+
+static size_t body_max(const struct http_route *route)
+{
+    bool is_change = strcmp(route->method, "GET") != 0;
+    size_t max = route->takes.body_max > 0 || !is_change ? route->takes.body_max : API_CHANGE_MAX;
+
+    return memory_limit((unsigned)max, MEMORY_FOR_REQUEST_BODY);
+}
+
+static enum MHD_Result answer_request(
+    struct http *h, struct MHD_Connection *connection, struct incoming *in, const char *path)
+{
+    check_again(in);
+
+    struct http_request request = {
+        .connection = connection,
+        .calls = h->calls,
+        .database = h->database,
+        .gate = h->gate,
+        .pools = h->pools,
+        .leases = h->leases,
+        .sql_process = &h->sql_process,
+        .tokens = h->tokens,
+        .sessions = h->sessions,
+        .oidc = h->oidc,
+        .https = h->https,
+        .cookie = h->cookie,
+        .node = h->node,
+        .started_ms = h->started_ms,
+        .from = in->from,
+        .credentials = in->credentials,
+        .role = in->grant.role,
+        .needed = in->route == NULL ? ROLE_NONE : in->route->role,
+        .author = in->grant.author[0] == '\0' ? NULL : in->grant.author,
+        .body = bytes_of(in->body == NULL ? "" : in->body, in->n),
+    };
+    struct http_answer answer = { .status = MHD_HTTP_INTERNAL_SERVER_ERROR };
+
+    if (!is_authorized(in)) {
+        refuse_access(&answer, in);
+    } else if (in->route == NULL) {
+        refuse_route(&answer, path);
+    } else if (in->is_too_long) {
+        http_problemf(
+            &answer,
+            MHD_HTTP_CONTENT_TOO_LARGE,
+            "the body is longer than this path takes: at most %zu bytes",
+            body_max(in->route));
+    } else {
+        (void)http_match(in->route->path, path, request.captures);
+        if (check_change(&request, in->route, &answer)) {
+            h->dispatch(in->route, &request, &answer);
+        }
+        json_decref(request.object);
+        withhold_if_ended(in, &answer);
+    }
+    if (is_kea(in)) {
+        kea_http_translate_problem(&answer);
+    }
+    return answer.stream != NULL ? send_stream(connection, &answer)
+                                 : send_answer(&request, &answer);
+}
+
+/* --- libmicrohttpd's callbacks --- */
+
+/* Appends a chunk of the body. Returns false when out of memory. */
+static bool add_body(struct incoming *in, const char *piece, size_t n)
+{
+    if (in->route == NULL || !is_authorized(in) || in->is_too_long ||
+        n > body_max(in->route) - in->n) {
+        in->is_too_long = true; /* discard the rest, then send the error */
+        return true;
+    }
+
+    char *body = realloc(in->body, in->n + n + 1);
+
+    if (body == NULL) {
+        return false;
+    }
+    memcpy(body + in->n, piece, n);
+    in->n += n;
+    body[in->n] = '\0';
+    in->body = body;
+    return true;
+}
+
+/* NOLINTNEXTLINE(readability-function-size): the signature is the library's */
+static enum MHD_Result on_request(
+    void *data,
+    struct MHD_Connection *connection,
+    const char *path,
+    const char *method,
+    const char *version,
+    const char *piece,
+    size_t *piece_n,
+    void **request_data)
+{
+    struct incoming *in = *request_data;
+
+    (void)version;
+    if (in == NULL) {
+        priority_set_background();
+        in = calloc(1, sizeof *in);
+        if (in == NULL) {
+            return MHD_NO;
+        }
+        in->route = http_route_find(method, path);
+        authenticate(data, connection, method, in);
+        *request_data = in;
+        return MHD_YES;
+    }
+    if (*piece_n > 0) {
+        bool is_sound = add_body(in, piece, *piece_n);
+
+        *piece_n = 0;
+        return is_sound ? MHD_YES : MHD_NO;
+    }
+    return answer_request(data, connection, in, path);
+}
+
+static void on_completed(
+    void *data,
+    struct MHD_Connection *connection,
+    void **request_data,
+    enum MHD_RequestTerminationCode code)
+{
+    struct incoming *in = *request_data;
+    struct http *h = data;
+
+    (void)code;
+    if (h->tokens == NULL) {
+        protect_connection(h, connection, false);
+    }
+    if (in != NULL) {
+        free(in->body);
+        free(in);
+        *request_data = NULL;
+    }
+}
+
+static void on_connection(
+    void *data,
+    struct MHD_Connection *connection,
+    void **socket_context,
+    enum MHD_ConnectionNotificationCode what)
+{
+    const int fd = socket_of(connection);
+    struct http *h = data;
+
+    if (what == MHD_CONNECTION_NOTIFY_STARTED) {
+        if (h->tokens != NULL) { /* the connection's thread inherits it, for the TLS handshake */
+            priority_set_background();
+        }
+        plain_http_watch(connection);
+        *socket_context = fd < 0 ? NULL : connections_add(&h->connections, fd);
+    } else if (*socket_context != NULL) {
+        connections_remove(&h->connections, *socket_context);
+    }
+}
+
+static struct MHD_Daemon *start(struct http *h, const struct http_options *o)
+{
+    const struct MHD_OptionItem tls[] = {
+        { MHD_OPTION_HTTPS_CERT_CALLBACK2, 0, (void *)(uintptr_t)certificate_retrieve                         },
+        { MHD_OPTION_HTTPS_PRIORITIES,
+         0,                                   (void *)(uintptr_t)"NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2" },
+        { MHD_OPTION_END,                  0, NULL                                                            },
+    };
+    const struct MHD_OptionItem none[] = {
+        { MHD_OPTION_END, 0, NULL }
+    };
+    unsigned flags = MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL;
+
+    return MHD_start_daemon(
+        flags | (o->has_tls ? MHD_USE_TLS : 0),
+        0,
+        NULL,
+        NULL,
+        on_request,
+        h,
+        MHD_OPTION_LISTEN_SOCKET,
+        o->listen_fd_take,
+        MHD_OPTION_NOTIFY_COMPLETED,
+        on_completed,
+        h,
+        MHD_OPTION_NOTIFY_CONNECTION,
+        on_connection,
+        h,
+        MHD_OPTION_CONNECTION_LIMIT,
+        (unsigned)CONNECTIONS_MAX,
+        MHD_OPTION_CONNECTION_TIMEOUT,
+        (unsigned)HTTP_IDLE_S,
+        MHD_OPTION_ARRAY,
+        o->has_tls ? tls : none,
+        MHD_OPTION_END);
+}
+
+static void call_handler(
+    const struct http_route *route, const struct http_request *request, struct http_answer *answer)
+{
+    route->handle(request, answer);
+}
+
+int http_new(struct http **ret_http, const struct http_options *options)
+{
+    struct http *h = calloc(1, sizeof *h);
+
+    if (h == NULL) {
+        (void)close(options->listen_fd_take);
+        return ERR_NOMEM;
+    }
+    h->calls = options->calls;
+    h->database = options->database;
+    h->gate = options->gate;
+    h->pools = options->pools;
+    h->leases = options->leases;
+    h->sql_process = options->sql_process;
+    h->tokens = options->tokens;
+    h->sessions = options->sessions;
+    h->oidc = options->oidc;
+    h->https = options->https;
+    h->node = options->node;
+    h->dispatch = options->dispatch == NULL ? call_handler : options->dispatch;
+    h->started_ms = monotonic_ms();
+    /* Include the node ID, because browsers share cookies between all ports of a host. */
+    (void)snprintf(h->cookie, sizeof h->cookie, "__Host-leasehold-%u", options->node);
+    if (connections_init(&h->connections) != 0) {
+        (void)close(options->listen_fd_take);
+        free(h);
+        return ERR_NOMEM;
+    }
+    h->daemon = start(h, options);
+    if (h->daemon == NULL) {
+        (void)close(options->listen_fd_take);
+        connections_deinit(&h->connections);
+        free(h);
+        return ERR_IO;
+    }
+    *ret_http = h;
+    return 0;
+}
+
+struct http *http_free(struct http *h)
+{
+    if (h != NULL) {
+        MHD_stop_daemon(h->daemon);
+        connections_deinit(&h->connections);
+        free(h);
+    }
+    return NULL;
+}

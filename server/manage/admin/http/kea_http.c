@@ -1,0 +1,43 @@
+#include "server/manage/admin/http/kea_http.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "server/config/base64.h"
+#include "server/services/json/member.h"
+
+const char *kea_http_as_bearer(const char *authorization, char out[KEA_HTTP_BEARER_MAX])
+{
+    static const char scheme[] = "Basic ";
+    char pair[KEA_HTTP_BEARER_MAX - sizeof "Bearer "] = "";
+    struct writer to = writer_of((uint8_t *)pair, sizeof pair - 1);
+
+    if (authorization == NULL || strncasecmp(authorization, scheme, strlen(scheme)) != 0) {
+        return authorization;
+    }
+
+    const char *colon = base64_decode(authorization + strlen(scheme), &to) && strlen(pair) == to.n
+                            ? strchr(pair, ':')
+                            : NULL;
+
+    (void)snprintf(out, KEA_HTTP_BEARER_MAX, "Bearer %s", colon == NULL ? "" : colon + 1);
+    return out;
+}
+
+void kea_http_translate_problem(struct http_answer *answer)
+{
+    if (answer->body == NULL || strcmp(answer->type, "application/problem+json") != 0) {
+        return;
+    }
+
+    json_t *problem = json_loads(answer->body, 0, NULL);
+
+    free(answer->body);
+    http_answer_json(
+        answer,
+        answer->status,
+        json_pack("[{s:i, s:s}]", "result", 1, "text", member_text(problem, "detail")));
+    json_decref(problem);
+}

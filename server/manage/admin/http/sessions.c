@@ -1,0 +1,304 @@
+#include "server/manage/admin/http/sessions.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/err.h"
+#include "base/monotonic.h"
+
+/* A link or a session. */
+struct entry {
+    uint64_t number; /* in order of creation; 0: the slot was never used */
+    bool is_open;
+    uint8_t hash[TOKEN_HASH_SIZE];
+    struct grant grant;
+    bool is_used; /* a link that `browser` has redeemed */
+    struct session_browser browser;
+};
+
+struct sessions {
+    pthread_mutex_t lock; /* guards all members; taken before the lock of the tokens */
+    uint64_t n_links, n_sessions;
+    struct entry links[SESSION_LINKS_MAX]; /* a ring, indexed by number */
+    struct entry sessions[SESSIONS_MAX];
+};
+
+struct moment moment_now(void)
+{
+    return (struct moment){ monotonic_ms(), (int64_t)time(NULL) * 1000 };
+}
+
+int sessions_new(struct sessions **ret_sessions)
+{
+    struct sessions *s = calloc(1, sizeof *s);
+
+    if (s == NULL || pthread_mutex_init(&s->lock, NULL) != 0) {
+        free(s);
+        return ERR_NOMEM;
+    }
+    *ret_sessions = s;
+    return 0;
+}
+
+struct sessions *sessions_free(struct sessions *s)
+{
+    if (s != NULL) {
+        (void)pthread_mutex_destroy(&s->lock);
+        free(s);
+    }
+    return NULL;
+}
+
+/* --- common to links and sessions --- */
+
+static struct moment after(struct moment now, int64_t ms)
+{
+    return (struct moment){ now.monotonic_ms + ms, now.wall_ms + ms };
+}
+
+/* Generates the secret of a new entry. */
+static bool draw(struct entry *e, char ret_secret[TOKEN_CODE_MAX])
+{
+    e->is_open = true;
+    return token_new_code(ret_secret) && token_hash(ret_secret, e->hash);
+}
+
+/* Closes @e permanently if it has expired, or its token no longer has the role. Returns whether it
+ * is still open. */
+static bool stays_open(struct entry *e, struct moment now)
+{
+    e->is_open = e->is_open && now.monotonic_ms < e->grant.ends.monotonic_ms &&
+                 now.wall_ms < e->grant.ends.wall_ms &&
+                 role_permits(tokens_role(&e->grant.token), e->grant.role);
+    return e->is_open;
+}
+
+/* Compares all entries, so that the timing does not reveal which one matched. */
+static struct entry *find(
+    struct entry *entries, unsigned n, const uint8_t hash[TOKEN_HASH_SIZE], struct moment now)
+{
+    struct entry *found = NULL;
+
+    for (unsigned i = 0; i < n; i++) {
+        if (token_hash_equal(entries[i].hash, hash)) {
+            found = &entries[i];
+        }
+    }
+    return found != NULL && stays_open(found, now) ? found : NULL;
+}
+
+/* --- links --- */
+
+uint64_t sessions_invite(
+    struct sessions *s, const struct grant *grant, struct moment now, char ret_code[TOKEN_CODE_MAX])
+{
+    struct grant brief = *grant;
+
+    brief.ends = after(now, SESSION_LINK_MS);
+    return sessions_add_link(s, &brief, ret_code);
+}
+
+uint64_t sessions_add_link(
+    struct sessions *s, const struct grant *grant, char ret_code[TOKEN_CODE_MAX])
+{
+    struct entry link = { .grant = *grant };
+
+    if (!draw(&link, ret_code)) {
+        return 0;
+    }
+    (void)pthread_mutex_lock(&s->lock);
+    link.number = ++s->n_links;
+    s->links[link.number % SESSION_LINKS_MAX] = link;
+    (void)pthread_mutex_unlock(&s->lock);
+    return link.number;
+}
+
+bool sessions_redeem(
+    struct sessions *s,
+    const char *code,
+    const struct session_browser *browser,
+    struct moment now,
+    struct grant *ret_grant)
+{
+    uint8_t hash[TOKEN_HASH_SIZE];
+
+    if (!token_hash(code, hash)) {
+        return false;
+    }
+    (void)pthread_mutex_lock(&s->lock);
+
+    struct entry *link = find(s->links, SESSION_LINKS_MAX, hash, now);
+
+    if (link != NULL) {
+        link->is_open = false;
+        link->is_used = true;
+        link->browser = *browser;
+        *ret_grant = link->grant;
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+    return link != NULL;
+}
+
+enum session_link_state sessions_link_state(
+    struct sessions *s, uint64_t number, struct moment now, struct session_browser *ret_browser)
+{
+    struct entry *link = &s->links[number % SESSION_LINKS_MAX];
+    enum session_link_state state = SESSION_LINK_UNKNOWN;
+
+    (void)pthread_mutex_lock(&s->lock);
+    if (number != 0 && link->number == number) {
+        *ret_browser = link->browser;
+        state = link->is_used           ? SESSION_LINK_USED
+                : stays_open(link, now) ? SESSION_LINK_WAITING
+                                        : SESSION_LINK_ENDED;
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+    return state;
+}
+
+/* --- sessions --- */
+
+static struct entry *older(struct entry *a, struct entry *b)
+{
+    return a == NULL || b->number < a->number ? b : a;
+}
+
+/* Returns true if both come from the same token, or from the same person at the provider. */
+static bool have_same_owner(const struct grant *a, const struct grant *b)
+{
+    if (a->is_from_provider) {
+        return token_hash_equal(a->subject, b->subject);
+    }
+    return a->token.tokens != NULL && token_hash_equal(a->token.hash, b->token.hash);
+}
+
+/* Returns the slot for a new session with @grant, evicting the oldest if necessary. */
+static struct entry *find_slot(struct sessions *s, const struct grant *grant, struct moment now)
+{
+    struct entry *vacant = NULL;
+    struct entry *oldest = NULL;
+    struct entry *oldest_own = NULL;
+    unsigned n_own = 0;
+
+    for (unsigned i = 0; i < SESSIONS_MAX; i++) {
+        struct entry *e = &s->sessions[i];
+
+        if (!stays_open(e, now)) {
+            vacant = e;
+            continue;
+        }
+        oldest = older(oldest, e);
+        if (have_same_owner(grant, &e->grant)) {
+            oldest_own = older(oldest_own, e);
+            n_own++;
+        }
+    }
+    if (n_own >= SESSIONS_OF_TOKEN) {
+        return oldest_own;
+    }
+    return vacant != NULL ? vacant : oldest;
+}
+
+bool sessions_begin(
+    struct sessions *s, struct grant *grant, struct moment now, char ret_secret[TOKEN_CODE_MAX])
+{
+    struct entry session = { .grant = *grant };
+
+    session.grant.ends = after(now, SESSION_MS);
+    if (!draw(&session, ret_secret)) {
+        return false;
+    }
+    (void)pthread_mutex_lock(&s->lock);
+    session.number = ++s->n_sessions;
+    *find_slot(s, grant, now) = session;
+    (void)pthread_mutex_unlock(&s->lock);
+    *grant = session.grant;
+    return true;
+}
+
+struct credentials sessions_credentials(struct sessions *s, const char *secret)
+{
+    struct credentials credentials = { .sessions = s };
+
+    (void)token_hash(secret, credentials.session); /* on failure, all zeros match no open session */
+    return credentials;
+}
+
+/* Looks up the session of @credentials, and closes it unless @stays. Returns false if there is
+ * none. */
+static bool visit(
+    const struct credentials *credentials, struct moment now, bool stays, struct grant *ret_grant)
+{
+    struct sessions *s = credentials->sessions;
+
+    if (s == NULL) {
+        return false;
+    }
+    (void)pthread_mutex_lock(&s->lock);
+
+    struct entry *session = find(s->sessions, SESSIONS_MAX, credentials->session, now);
+
+    if (session != NULL) {
+        session->is_open = stays;
+        *ret_grant = session->grant;
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+    return session != NULL;
+}
+
+bool sessions_find(
+    const struct credentials *credentials, struct moment now, struct grant *ret_grant)
+{
+    return visit(credentials, now, true, ret_grant);
+}
+
+bool sessions_end(const struct credentials *credentials, struct moment now)
+{
+    struct grant grant;
+
+    return visit(credentials, now, false, &grant);
+}
+
+unsigned sessions_end_all(struct sessions *s, struct moment now)
+{
+    unsigned n = 0;
+
+    (void)pthread_mutex_lock(&s->lock);
+    for (unsigned i = 0; i < SESSIONS_MAX; i++) {
+        n += stays_open(&s->sessions[i], now);
+        s->sessions[i].is_open = false;
+    }
+    for (unsigned i = 0; i < SESSION_LINKS_MAX; i++) {
+        s->links[i].is_open = false;
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+    return n;
+}
+
+void sessions_end_of_provider(struct sessions *s)
+{
+    (void)pthread_mutex_lock(&s->lock);
+    for (unsigned i = 0; i < SESSIONS_MAX; i++) {
+        s->sessions[i].is_open = s->sessions[i].is_open && !s->sessions[i].grant.is_from_provider;
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+}
+
+struct token_ref credentials_token(const struct credentials *credentials)
+{
+    struct grant grant;
+
+    return sessions_find(credentials, moment_now(), &grant) ? grant.token : credentials->token;
+}
+
+enum role credentials_role(const struct credentials *credentials)
+{
+    struct grant grant;
+
+    if (credentials->sessions == NULL) {
+        return tokens_role(&credentials->token);
+    }
+    return sessions_find(credentials, moment_now(), &grant) ? grant.role : ROLE_NONE;
+}

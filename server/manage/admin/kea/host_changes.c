@@ -1,0 +1,414 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/import/kea_api.h"
+#include "server/manage/admin/kea/commands.h"
+#include "server/manage/admin/kea/host_scan.h"
+#include "server/manage/admin/kea/subnets.h"
+#include "server/manage/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_task.h"
+#include "server/services/json/member.h"
+
+/* reservation-add, reservation-update and reservation-del, of Kea's hook host_cmds. */
+
+/* clang-format off */
+static const struct kea_member of_wrapper[] = {
+    { .name = "reservation", .type = KEA_OBJECT },
+    { .name = "operation-target", .type = KEA_TEXT },
+    { .name = NULL },
+};
+
+static const struct kea_member of_host[] = {
+    { .name = "subnet-id", .type = KEA_NUMBER, .is_required = true },
+    { .name = "hw-address", .type = KEA_TEXT },
+    { .name = "duid", .type = KEA_TEXT },
+    { .name = "client-id", .type = KEA_TEXT, .only = LEASE_IPV4 },
+    { .name = "circuit-id", .type = KEA_TEXT, .only = LEASE_IPV4 },
+    { .name = "ip-address", .type = KEA_TEXT, .only = LEASE_IPV4 },
+    { .name = "next-server", .type = KEA_TEXT, .only = LEASE_IPV4 },
+    { .name = "server-hostname", .type = KEA_TEXT, .only = LEASE_IPV4 },
+    { .name = "boot-file-name", .type = KEA_TEXT, .only = LEASE_IPV4 },
+    { .name = "ip-addresses", .type = KEA_TEXTS, .only = LEASE_IPV6 },
+    { .name = "prefixes", .type = KEA_TEXTS, .only = LEASE_IPV6 },
+    { .name = "hostname", .type = KEA_TEXT },
+    { .name = "client-classes", .type = KEA_TEXTS },
+    { .name = "option-data", .type = KEA_OBJECTS },
+    { .name = "user-context", .type = KEA_OBJECT },
+    { .name = "comment", .type = KEA_TEXT },
+    { .name = NULL },
+};
+
+static const struct kea_member of_context[] = {
+    { .name = "comment", .type = KEA_TEXT },
+    { .name = NULL },
+};
+
+static const struct kea_member of_option[] = {
+    { .name = "name", .type = KEA_TEXT },
+    { .name = "code", .type = KEA_NUMBER },
+    { .name = "space", .type = KEA_TEXT },
+    { .name = "data", .type = KEA_TEXT },
+    { .name = "csv-format", .type = KEA_FLAG },
+    { .name = "always-send", .type = KEA_FLAG },
+    { .name = "never-send", .type = KEA_FLAG },
+    { .name = "client-classes", .type = KEA_TEXTS },
+    { .name = NULL },
+};
+/* clang-format on */
+
+/* --- reading a host --- */
+
+static bool check_options(struct kea_call *c, const json_t *options)
+{
+    const char *own_space = kea_is_ipv6(c) ? "dhcp6" : "dhcp4";
+
+    for (size_t i = 0; i < json_array_size(options); i++) {
+        const json_t *o = json_array_get(options, i);
+        const char *space = member_text(o, "space");
+
+        if (!kea_check(c, o, of_option, "'option-data'")) {
+            return false;
+        }
+        if (space[0] != '\0' && strcmp(space, own_space) != 0) {
+            return kea_say(
+                c, KEA_ERROR, "'space' in 'option-data': only %s is supported", own_space);
+        }
+    }
+    return true;
+}
+
+static bool check_host(struct kea_call *c, const json_t *host)
+{
+    static const char *const identifiers[] = { "hw-address", "duid", "client-id", "circuit-id" };
+    const json_t *context = json_object_get(host, "user-context");
+    unsigned n = 0;
+
+    if (!kea_check(c, host, of_host, "a reservation") ||
+        !kea_check(c, context, of_context, "'user-context'") ||
+        !check_options(c, json_object_get(host, "option-data"))) {
+        return false;
+    }
+    if (json_object_get(host, "comment") != NULL && json_object_get(context, "comment") != NULL) {
+        return kea_say(c, KEA_ERROR, "'comment' is also in 'user-context'; expected one");
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(identifiers); i++) {
+        n += member_text(host, identifiers[i])[0] != '\0';
+    }
+    return n == 1 || kea_say(
+                         c,
+                         KEA_ERROR,
+                         "a reservation needs exactly one of 'hw-address', 'duid'%s",
+                         kea_is_ipv6(c) ? "" : ", 'client-id', 'circuit-id'");
+}
+
+/* Returns the checked host. One version of Foreman's provider sends it without "reservation". */
+static const json_t *find_host(struct kea_call *c)
+{
+    const json_t *host = json_object_get(c->arguments, "reservation");
+
+    if (host != NULL && !kea_check(c, c->arguments, of_wrapper, "the arguments")) {
+        return NULL;
+    }
+    host = host != NULL ? host : c->arguments;
+    return check_host(c, host) ? host : NULL;
+}
+
+static bool parse(struct kea_call *c, const json_t *fields, struct call *call)
+{
+    struct config_problems *problems = calloc(1, sizeof *problems);
+    struct reservation_input *input = call->input;
+    struct single_reservation r = { .subnet = { .length = 0 } };
+    bool is_good =
+        problems != NULL && reservation_from_json(fields, &call->arena, problems, &r) == 0;
+
+    if (!is_good && problems != NULL && problems->n > 0) {
+        (void)kea_say(c, KEA_ERROR, "%s", problems->list[0].text);
+    }
+    free(problems);
+    input->value = r.value;
+    input->is_ipv6_alone = r.is_ipv6_alone;
+    input->subnet_id = r.subnet.network.value;
+    call->note = r.note;
+    return is_good;
+}
+
+/* A client may have an IPv6 address in each subnet of its network, so one in @s is enough. */
+static bool check_subnet(
+    struct kea_call *c, const struct reservation *r, const struct kea_subnet *s)
+{
+    bool is_inside = kea_is_ipv6(c)
+                         ? r->n_addresses6 == 0
+                         : ip4_is_any(r->address) || ip4_prefix_contains(s->prefix, r->address);
+    char prefix[PREFIX6_TEXT_MAX];
+
+    for (unsigned i = 0; i < r->n_addresses6; i++) {
+        is_inside = is_inside || prefix6_covers(s->prefix6, r->addresses6[i]);
+    }
+    return is_inside || kea_say(
+                            c,
+                            KEA_ERROR,
+                            "'%s': not in %s, the subnet of that 'subnet-id'",
+                            kea_is_ipv6(c) ? "ip-addresses" : "ip-address",
+                            kea_subnet_format(s, prefix));
+}
+
+/* An address in a subnet whose prefix changes is reserved as a host like ::10. That stands for the
+ * same host in the network's other subnets too. Returns false when out of memory. */
+static bool follow_prefix(struct arena *arena, struct reservation *r, const struct kea_subnet *s)
+{
+    struct prefix6 *kept = arena_array(arena, r->n_addresses6 + 1u, sizeof *kept);
+    unsigned own = 0, n = 0;
+
+    while (own < r->n_addresses6 && !prefix6_covers(s->prefix6, r->addresses6[own])) {
+        own++;
+    }
+    if (kept == NULL || own == r->n_addresses6) {
+        return kept != NULL;
+    }
+
+    const uint64_t host = ip6_low(r->addresses6[own].address);
+
+    kept[n++] = prefix6_of(ip6_of(0, host), IP6_BITS);
+    for (unsigned i = 0; i < r->n_addresses6; i++) {
+        if (ip6_low(r->addresses6[i].address) != host) {
+            kept[n++] = r->addresses6[i];
+        }
+    }
+    r->addresses6 = kept;
+    r->n_addresses6 = n;
+    return true;
+}
+
+/* Says in @fields where the host belongs: in @s, or in the subnet 0 of the global ones. */
+static bool place(struct kea_call *c, json_t *fields, const struct kea_subnet *s)
+{
+    static const char *const addresses[] = { "address", "address6", "prefixes" };
+    char prefix[PREFIX6_TEXT_MAX];
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(addresses) && s->id == 0; i++) {
+        if (json_object_get(fields, addresses[i]) != NULL) {
+            return kea_say(
+                c,
+                KEA_ERROR,
+                "'subnet-id': a global reservation has no address or prefix; give the id of "
+                "their subnet");
+        }
+    }
+    if (s->id == 0 && kea_is_ipv6(c) && json_object_get(fields, "options") != NULL) {
+        (void)json_object_set(fields, "options6", json_object_get(fields, "options"));
+        (void)json_object_del(fields, "options");
+    } else if (s->id != 0 && kea_is_ipv6(c)) {
+        (void)json_object_set_new(fields, "network", json_string(s->network));
+    } else if (s->id != 0 && json_object_get(fields, "address") == NULL) {
+        (void)json_object_set_new(fields, "subnet", json_string(kea_subnet_format(s, prefix)));
+    }
+    return true;
+}
+
+/* Returns a call that puts the host of the arguments, and its subnet; or NULL. */
+static struct call *read_put(struct kea_call *c, struct kea_subnet *ret_subnet)
+{
+    const json_t *host = find_host(c);
+    const uint32_t id = (uint32_t)member_number(host, "subnet-id");
+    char error[KEA_API_ERROR_MAX];
+
+    *ret_subnet = (struct kea_subnet){ .id = 0 };
+    if (host == NULL || (id != 0 && !kea_subnets_find(c, id, ret_subnet))) {
+        return NULL;
+    }
+
+    json_t *fields = kea_api_read_host(host, kea_is_ipv6(c), error);
+
+    if (fields == NULL) {
+        (void)kea_say(c, KEA_ERROR, "the reservation cannot be kept as it is: %s", error);
+        return NULL;
+    }
+
+    struct call *call = reservation_call_new(c->request, &reservation_put_task);
+    struct reservation_input *input = call == NULL ? NULL : call->input;
+    bool is_good =
+        call != NULL && place(c, fields, ret_subnet) && parse(c, fields, call) &&
+        check_subnet(c, &input->value, ret_subnet) &&
+        (!ret_subnet->is_named || follow_prefix(&call->arena, &input->value, ret_subnet));
+
+    json_decref(fields);
+    return is_good ? call : call_free(call);
+}
+
+static void propose(struct kea_call *c, struct call *call_take, const char *success)
+{
+    json_t *done = kea_change(c, call_take);
+    const char *note = member_text(done, "note");
+
+    if (done != NULL) {
+        (void)kea_say(c, KEA_DONE, "%s%s%s", success, note[0] == '\0' ? "" : " Warning: ", note);
+    }
+    json_decref(done);
+}
+
+void kea_reservation_add(struct kea_call *c)
+{
+    struct kea_subnet subnet;
+    struct call *call = read_put(c, &subnet);
+
+    if (call != NULL) {
+        ((struct reservation_input *)call->input)->name.id = reservation_new_id();
+        propose(c, call, "Host added.");
+    }
+}
+
+/* --- changing a stored host --- */
+
+struct stored {
+    struct call *call; /* its arena gets the reservation */
+    unsigned n_found;
+    struct kea_host host;
+};
+
+static void keep(const struct kea_host *h, void *data)
+{
+    struct stored *s = data;
+    struct arena *arena = &s->call->arena;
+
+    s->host = (struct kea_host){ .id = h->id, .version = h->version, .row_subnet = h->row_subnet };
+    s->n_found += reservation_decode(arena_copy(arena, h->encoded), arena, &s->host.value) == 0;
+}
+
+/* Finds the host of @q, and makes @call change it only if it is still the same. Kea's form shows
+ * one identifier, which reservations may share: the ports of two switches can have one name. */
+static bool find_stored(
+    struct kea_call *c, struct kea_host_query *q, struct call *call, struct kea_host *ret)
+{
+    struct reservation_input *input = call->input;
+    struct stored s = { .call = call };
+
+    if (!kea_hosts_scan(c, q, 2, keep, &s) || call->arena.is_exhausted) {
+        return false;
+    }
+    *ret = s.host;
+    input->name.id = s.host.id;
+    input->expected_version = s.host.version;
+    if (s.n_found == 0) {
+        return kea_say(c, KEA_EMPTY, "Host not found.");
+    }
+    if (s.n_found > 1) {
+        return kea_say(
+            c,
+            KEA_ERROR,
+            "several reservations match; see them with `leasehold reservation list`, and change "
+            "one by its id");
+    }
+    return s.host.id != 0 ||
+           kea_say(c, KEA_ERROR, "this reservation is defined in the settings; change it there");
+}
+
+static struct kea_host_query query_of(const struct reservation *r, uint32_t subnet_id)
+{
+    const struct {
+        enum kea_host_key key;
+        struct bytes value;
+    } keys[] = {
+        { KEA_HOST_HW_ADDRESS, r->hw_address },
+        { KEA_HOST_CLIENT_ID,  r->client_id  },
+        { KEA_HOST_DUID,       r->duid       },
+        { KEA_HOST_CIRCUIT_ID, r->circuit_id },
+    };
+    struct kea_host_query q = { .subnet_id = subnet_id,
+                                .is_global = subnet_id == 0,
+                                .key = KEA_HOST_HW_ADDRESS };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        if (keys[i].value.n > 0 && keys[i].value.n <= sizeof q.identifier.octets) {
+            q.key = keys[i].key;
+            q.identifier.n = (uint8_t)keys[i].value.n;
+            memcpy(q.identifier.octets, keys[i].value.at, keys[i].value.n);
+        }
+    }
+    return q;
+}
+
+/* Replaces what Kea's form shows. The rest stays: further identifiers, the tags, and the other
+ * address family. */
+static void merge(struct reservation_input *input, const struct kea_host *old, bool is_ipv6)
+{
+    const struct reservation *fresh = &input->value;
+    struct reservation r = old->value;
+
+    r.hostname = fresh->hostname;
+    r.classes = fresh->classes;
+    r.comment = fresh->comment;
+    if (is_ipv6) {
+        r.addresses6 = fresh->addresses6;
+        r.n_addresses6 = fresh->n_addresses6;
+        r.prefixes = fresh->prefixes;
+        r.n_prefixes = fresh->n_prefixes;
+        r.options6 = fresh->options6;
+        input->subnet_id = old->row_subnet;
+        /* Without an IPv6 part, the DHCPv4 client would have to send the DUID as well. */
+        if (r.hw_address.n > 0 && !reservation_has_ipv6(&r) && !r.is_global) {
+            r.duid = bytes_of(NULL, 0);
+        }
+    } else {
+        r.address = fresh->address;
+        r.boot = fresh->boot;
+        r.options = fresh->options;
+    }
+    input->value = r;
+    input->is_ipv6_alone = r.network.n > 0;
+}
+
+void kea_reservation_update(struct kea_call *c)
+{
+    struct kea_subnet subnet;
+    struct call *call = read_put(c, &subnet);
+    struct kea_host old;
+
+    if (call == NULL) {
+        return;
+    }
+
+    struct reservation_input *input = call->input;
+    struct kea_host_query q = query_of(&input->value, subnet.id);
+
+    if (find_stored(c, &q, call, &old)) {
+        merge(input, &old, kea_is_ipv6(c));
+        propose(c, call, "Host updated.");
+        return;
+    }
+    if (c->result == KEA_EMPTY) {
+        (void)kea_say(c, KEA_ERROR, "Host not updated (not found).");
+    }
+    (void)call_free(call);
+}
+
+/* Kea has a host for each family, so its clients do not expect the other one to go too. */
+static bool check_one_family(struct kea_call *c, const struct kea_host *h)
+{
+    const struct reservation *r = &h->value;
+    const bool has_ipv4 = !r->is_global ||
+                          r->options.n + r->boot.file.n + r->boot.server_name.n > 0 ||
+                          !ip4_is_any(r->boot.next_server);
+
+    return r->network.n > 0 || (kea_is_ipv6(c) ? !has_ipv4 : !reservation_has_ipv6(r)) ||
+           kea_say(
+               c,
+               KEA_ERROR,
+               "this reservation is for both IPv4 and IPv6; remove it with `leasehold reservation "
+               "remove %016llx`",
+               (unsigned long long)h->id);
+}
+
+void kea_reservation_del(struct kea_call *c)
+{
+    struct call *call = reservation_call_new(c->request, &reservation_delete_task);
+    struct kea_host_query q;
+    struct kea_host old;
+
+    if (call != NULL && kea_host_query_read(c, &q) && find_stored(c, &q, call, &old) &&
+        check_one_family(c, &old)) {
+        propose(c, call, "Host deleted.");
+    } else {
+        (void)call_free(call);
+    }
+}

@@ -1,0 +1,48 @@
+#include <time.h>
+#include <unistd.h>
+
+#include "base/monotonic.h"
+#include "server/manage/admin/kea/commands.h"
+#include "server/services/json/member.h"
+
+/* version-get and status-get. */
+
+void kea_version_get(struct kea_call *c)
+{
+    if (kea_output(c, json_pack("{s:s}", "extended", "Leasehold " LEASEHOLD_VERSION))) {
+        (void)kea_say(c, KEA_DONE, "%s", LEASEHOLD_VERSION);
+    }
+}
+
+/* `reload` is the age of the settings. As in Kea, it does not exceed the uptime. */
+void kea_status_get(struct kea_call *c)
+{
+    struct http_answer answer = { .body = NULL };
+    json_t *row = handler_find_row(
+        c->request,
+        &answer,
+        "SELECT max(applied_at_ms) / 1000 AS at FROM settings WHERE in_force",
+        "the cluster has no settings");
+    json_int_t uptime = (monotonic_ms() - c->request->started_ms) / 1000;
+    json_int_t reload = time(NULL) - member_number(row, "at");
+
+    if (row == NULL) {
+        (void)kea_fail_like(c, &answer);
+        return;
+    }
+    json_decref(row);
+    reload = reload < 0 ? 0 : reload;
+
+    json_t *status = json_pack(
+        "{s:i, s:I, s:I}",
+        "pid",
+        (int)getpid(),
+        "uptime",
+        uptime,
+        "reload",
+        reload < uptime ? reload : uptime);
+
+    if (kea_output(c, status)) {
+        (void)kea_say(c, KEA_DONE, "%s", "");
+    }
+}

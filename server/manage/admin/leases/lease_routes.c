@@ -1,0 +1,110 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "server/manage/admin/leases/one_lease.h"
+#include "storage/lease/hold.h"
+
+/* POST /v1/leases/{address}:release and :revoke: an operator ends a lease. */
+
+struct end_input {
+    struct lease_address address;
+    enum revocation how;
+};
+
+/* Returns how to end @t. Below FEATURE_UNLEASED_CLOSED, only a plain revocation closes a hold. */
+static enum revocation revocation_of(
+    struct call *call, const struct admin_sources *sources, const struct lease_period *t)
+{
+    const struct end_input *input = call->input;
+
+    if (!hold_is_unleased(t, replica_cluster_time(sources->replica))) {
+        return t->state == LEASE_DECLINED ? REVOCATION_END_QUARANTINE : input->how;
+    }
+    call->note = replica_misses_voucher(sources->replica, t)
+                     ? "this address has no lease, but stays held, because an unreachable node may "
+                       "give it out; if that node is switched off, run `leasehold node off`"
+                     : "this address has no lease; unless it is reserved, it is free as soon as no "
+                       "node can have given it out without quorum, which usually takes a second";
+    return store_has(sources->store, FEATURE_UNLEASED_CLOSED) ? input->how : REVOCATION_AFTER_HOLD;
+}
+
+/* The command names the client that this node sees as the holder now. A quarantine, a spare
+ * address and a vacant hold have none, and can only be released. */
+static bool prepare(struct call *call, const struct admin_sources *sources)
+{
+    const struct end_input *input = call->input;
+    bool is_release = input->how == REVOCATION_RELEASE;
+    struct one_lease one;
+
+    if (!one_lease_find_row(sources->store, &input->address, &one) ||
+        ((one.lease.state == LEASE_DECLINED || lease_period_is_spare(&one.lease.period)) &&
+         !is_release) ||
+        !lease_is_held(&one.lease, replica_cluster_time(sources->replica))) {
+        call->result.outcome = OUTCOME_UNKNOWN;
+        (void)snprintf(call->detail, sizeof call->detail, "no client holds this address");
+        return false;
+    }
+    if (!hold_is_revocable(&one.lease.period, store_level(sources->store))) {
+        call->result.outcome = OUTCOME_UNKNOWN;
+        (void)snprintf(
+            call->detail,
+            sizeof call->detail,
+            "no client holds this address; its hold can be released after leasehold upgrade "
+            "finish");
+        return false;
+    }
+
+    struct bytes key = arena_copy(&call->arena, one.lease.client_key);
+    enum revocation how = revocation_of(call, sources, &one.lease.period);
+
+    if (lease_address_is_v6(&input->address)) {
+        call->command = (struct command){
+            .kind = COMMAND_REVOKE_LEASE6,
+            .revoke_lease6 = { .prefix = input->address.v6, .duid = key, .how = how },
+        };
+    } else {
+        call->command = (struct command){
+            .kind = COMMAND_REVOKE_LEASE,
+            .revoke_lease = { .address = input->address.v4, .client_key = key, .how = how },
+        };
+    }
+    return true;
+}
+
+static const struct call_task end_task = { prepare, NULL };
+
+struct call *one_lease_end_call(const struct lease_address *address, enum revocation how)
+{
+    struct call *call = call_new(CALL_PROPOSE);
+    struct end_input *input = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
+
+    if (input == NULL) {
+        return call_free(call);
+    }
+    *input = (struct end_input){ *address, how };
+    call->input = input;
+    call->task = &end_task;
+    return call;
+}
+
+static void end_lease(
+    const struct http_request *request, struct http_answer *answer, enum revocation how)
+{
+    struct lease_address address;
+
+    if (one_lease_read(request, answer, &address)) {
+        handler_answer_change(request, answer, one_lease_end_call(&address, how));
+    }
+}
+
+void api_release_lease(const struct http_request *request, struct http_answer *answer)
+{
+    end_lease(request, answer, REVOCATION_RELEASE); /* with or without force */
+}
+
+void api_revoke_lease(const struct http_request *request, struct http_answer *answer)
+{
+    bool is_forced = json_is_true(json_object_get(request->object, "force"));
+
+    end_lease(request, answer, is_forced ? REVOCATION_AT_ONCE : REVOCATION_AFTER_HOLD);
+}

@@ -1,0 +1,217 @@
+#include "server/manage/admin/leases/list.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/manage/admin/leases/dns_names.h"
+#include "server/manage/admin/leases/noted_clients.h"
+#include "server/manage/admin/leases/oui.h"
+#include "server/manage/admin/leases/search.h"
+
+bool lease_list_read_filter(
+    const struct http_request *request, struct http_answer *answer, struct lease_filter *f)
+{
+    char error[LEASE_FILTER_ERROR_MAX];
+    unsigned n = 0;
+
+    for (const struct lease_filter_key *k = lease_filter_keys; k->name != NULL; k++) {
+        const char *text = http_argument(request, k->name);
+
+        n += text != NULL;
+        if (text != NULL && !lease_filter_set(f, k->name, text, error)) {
+            http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
+            return false;
+        }
+    }
+    if (n != http_n_arguments(request)) {
+        const char *unknown = http_unknown_argument(request, lease_filter_has);
+
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            unknown == NULL ? "expected each key once at most"
+                            : lease_filter_unknown(unknown, error),
+            NULL);
+        return false;
+    }
+    return true;
+}
+
+static json_t *names(unsigned families)
+{
+    json_t *list = json_array();
+
+    for (unsigned i = 0; i < LEASE_COLUMN_COUNT; i++) {
+        if (lease_column_is_of((enum lease_column)i, families)) {
+            (void)json_array_append_new(list, json_string(lease_column_name((enum lease_column)i)));
+        }
+    }
+    return list;
+}
+
+/* Returns the DNS names of the leases in @page. Fails like dns_names_fetch(). */
+static json_t *dns_names_of(
+    const struct http_request *request, struct http_answer *answer, const struct lease_page *page)
+{
+    struct ip *addresses = calloc((size_t)page->n + 1, sizeof *addresses);
+
+    if (addresses == NULL) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < page->n; i++) {
+        addresses[i] = lease_address_ip(&page->at[i].rank.address);
+    }
+
+    json_t *found = dns_names_fetch(request, answer, addresses, page->n);
+
+    free(addresses);
+    return found;
+}
+
+static json_t *row_of(
+    const struct found_lease *found, const struct lease_filter *f, json_t *dns_name)
+{
+    json_t *row = lease_row_json(&found->lease, found->v6, found->subnet);
+
+    (void)json_object_set(row, DNS_NAME_COLUMN, dns_name);
+    if (found->v6 != NULL || f->families != 0) {
+        (void)json_object_set_new(row, "family", json_integer(found->v6 == NULL ? 4 : 6));
+    }
+    oui_add(row);
+    return row;
+}
+
+/* Serializes the page row by row: a JSON tree would take twenty times the memory, for each
+ * concurrent request. Returns NULL when out of memory. */
+static char *page_text(
+    const struct lease_list *l, const struct lease_page *page, const json_t *dns_names)
+{
+    static const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII;
+    const char *quote = page->is_truncated ? "\"" : "";
+    char next[LEASE_RANK_TEXT_MAX] = "null";
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    json_t *columns = names(lease_filter_families(&l->filter));
+
+    if (page->is_truncated) {
+        (void)lease_rank_text(&page->at[page->n - 1].rank, next);
+    }
+
+    bool is_whole = out != NULL && fputs("{\"columns\":", out) >= 0 &&
+                    json_dumpf(columns, out, flags) == 0 &&
+                    fprintf(
+                        out,
+                        ",\"truncated\":%s,\"next\":%s%s%s,\"total\":%u,\"%s\":[",
+                        page->is_truncated ? "true" : "false",
+                        quote,
+                        next,
+                        quote,
+                        page->n_all,
+                        l->member) > 0;
+
+    json_decref(columns);
+    for (unsigned i = 0; i < page->n && is_whole; i++) {
+        json_t *row = row_of(&page->at[i], &l->filter, json_array_get(dns_names, i));
+
+        is_whole = fputs(i == 0 ? "" : ",", out) >= 0 && json_dumpf(row, out, flags) == 0;
+        json_decref(row);
+    }
+    is_whole = is_whole && fputs(l->more == NULL ? "]" : "],", out) >= 0 &&
+               (l->more == NULL || json_dumpf(l->more, out, flags | JSON_EMBED) == 0) &&
+               fputs("}", out) >= 0;
+    is_whole = out != NULL && fclose(out) == 0 && is_whole;
+    if (!is_whole) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+struct beside {
+    struct lease_names names;
+    struct block_table *noted;
+};
+
+/* Searches and serializes the page under the cache's lock. Returns NULL with @answer filled in, or
+ * when out of memory. */
+static char *search_page(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct lease_list *l,
+    const struct beside *beside)
+{
+    struct lease_page page;
+    char *text = NULL;
+
+    oui_refresh();
+    if (query_gate_wait_for_memory(request->gate) != 0 || lease_cache_enter(request->leases) != 0) {
+        handler_query_error(answer, ROWS_BUSY, NULL);
+        return NULL;
+    }
+    if (lease_search(request->leases, &l->filter, &beside->names, beside->noted, &page) == 0) {
+        json_t *dns_names = dns_names_of(request, answer, &page);
+
+        text = dns_names == NULL ? NULL : page_text(l, &page, dns_names);
+        json_decref(dns_names);
+        lease_page_deinit(&page);
+    }
+    lease_cache_leave(request->leases);
+    return text;
+}
+
+/* Reads what @f needs besides the leases. */
+static int read_beside(
+    const struct http_request *request,
+    const struct lease_filter *f,
+    struct beside *ret_beside,
+    char error[QUERY_ERROR_MAX])
+{
+    const bool has_all_names = lease_filter_reads(f, LEASE_COLUMN_DNS_NAME);
+    char name[TEXT_HOST_NAME_MAX];
+    int r = 0;
+
+    if (!has_all_names && f->search[0] == '\0') {
+        return 0;
+    }
+    handler_wait_for_database(request);
+    if (query_gate_enter(request->gate) != 0) {
+        return ROWS_BUSY;
+    }
+    if (has_all_names || lease_names_is_wanted_by(f->search, name)) {
+        r = lease_names_read(
+            &ret_beside->names, request->database, has_all_names ? NULL : name, error);
+    }
+    if (r == 0 && f->search[0] != '\0') {
+        r = noted_clients_read(&ret_beside->noted, request->database, f->search, error);
+    }
+    query_gate_leave(request->gate);
+    return r;
+}
+
+void lease_list_answer(
+    const struct http_request *request, struct http_answer *answer, const struct lease_list *l)
+{
+    struct beside beside = { .noted = NULL };
+    char error[QUERY_ERROR_MAX] = "";
+    int r = read_beside(request, &l->filter, &beside, error);
+    char *text = r == 0 ? search_page(request, answer, l, &beside) : NULL;
+
+    if (r != 0) {
+        handler_query_error(answer, r, error);
+    } else if (text != NULL) {
+        http_answer_text(answer, text);
+    }
+    lease_names_deinit(&beside.names);
+    (void)block_table_free(beside.noted);
+}
+
+void api_list_leases(const struct http_request *request, struct http_answer *answer)
+{
+    struct lease_list l = { .member = "leases" };
+
+    if (lease_list_read_filter(request, answer, &l.filter)) {
+        lease_list_answer(request, answer, &l);
+    }
+}

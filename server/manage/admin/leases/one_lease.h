@@ -1,0 +1,32 @@
+#ifndef SERVER_ADMIN_LEASES_ONE_LEASE_H
+#define SERVER_ADMIN_LEASES_ONE_LEASE_H
+
+#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/leases/address.h"
+#include "server/manage/admin/leases/columns.h"
+
+/* Looks up the single IPv4 or IPv6 lease that a URL path names, and implements GET
+ * /v1/leases/{address}. */
+struct one_lease {
+    struct lease lease; /* borrows from the lease table */
+    struct lease_v6 v6; /* all zero for IPv4 */
+    uint8_t line[LEASE_LINE_MAX];
+};
+
+/* Parses the first placeholder of the path. Returns false, with 400 in @answer, if it is not an
+ * address or prefix. */
+bool one_lease_read(
+    const struct http_request *request, struct http_answer *answer, struct lease_address *ret);
+
+/* Looks up @address in the lease tables. Returns false if it has no lease. Loop thread only. */
+bool one_lease_find(
+    const struct store *s, const struct lease_address *address, struct one_lease *ret);
+
+/* Also finds a row without a client: a spare address or a vacant hold. */
+bool one_lease_find_row(
+    const struct store *s, const struct lease_address *address, struct one_lease *ret);
+
+/* Creates the call that ends the lease of @address. Returns NULL when out of memory. */
+struct call *one_lease_end_call(const struct lease_address *address, enum revocation how);
+
+#endif

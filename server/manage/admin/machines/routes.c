@@ -1,0 +1,265 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/config/values.h"
+#include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/leases/dns_names.h"
+#include "server/manage/admin/leases/lease_filter.h"
+#include "server/manage/admin/leases/selector.h"
+#include "server/manage/admin/machines/machines.h"
+#include "server/manage/admin/networks/address_map.h"
+#include "server/manage/admin/status/status.h"
+#include "server/services/json/member.h"
+
+/* The handlers of /v1/machines, /v1/waiting and /v1/search. */
+
+enum { PAGE_DEFAULT = 100, PAGE_MAX = 1000, FOUND_MAX = 8 };
+
+static void refuse(struct http_answer *answer, const char *detail)
+{
+    http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
+}
+
+static void answer_found(struct http_answer *answer, json_t *found_take)
+{
+    if (found_take != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, found_take);
+    }
+}
+
+const char *machines_read_search(
+    const struct http_request *request, struct http_answer *answer, const char *name)
+{
+    const char *text = http_argument(request, name);
+    char detail[64];
+
+    if (text == NULL || text[0] == '\0' || strlen(text) >= LEASE_FILTER_SEARCH_MAX) {
+        (void)snprintf(
+            detail,
+            sizeof detail,
+            "%s: expected 1 to %d characters",
+            name,
+            LEASE_FILTER_SEARCH_MAX - 1);
+        refuse(answer, detail);
+        return NULL;
+    }
+    return text;
+}
+
+static bool read_page(
+    const struct http_request *request, struct http_answer *answer, struct machine_query *q)
+{
+    const char *offset = http_argument(request, "offset");
+    const char *limit = http_argument(request, "limit");
+
+    q->search = http_argument(request, "search");
+    q->network = http_argument(request, "network");
+    if ((offset != NULL && !values_parse_number(offset, UINT32_MAX, &q->offset)) ||
+        (limit != NULL && (!values_parse_number(limit, PAGE_MAX, &q->limit) || q->limit == 0)) ||
+        (q->search != NULL && strlen(q->search) >= LEASE_FILTER_SEARCH_MAX)) {
+        refuse(
+            answer,
+            "expected a number as offset, 1 to 1000 as limit, and a search of at most 400 "
+            "characters");
+        return false;
+    }
+    return true;
+}
+
+static bool read_flags(
+    const struct http_request *request, struct http_answer *answer, struct machine_query *q)
+{
+    static const struct {
+        const char *name;
+        enum machine_is is;
+    } flags[] = {
+        { "online",  MACHINE_ONLINE  },
+        { "new",     MACHINE_NEW     },
+        { "static",  MACHINE_STATIC  },
+        { "blocked", MACHINE_BLOCKED },
+        { "refused", MACHINE_REFUSED },
+        { "unseen",  MACHINE_UNSEEN  },
+        { "router",  MACHINE_ROUTER  },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(flags); i++) {
+        bool is_set = false;
+
+        if (!handler_read_flag(request, answer, flags[i].name, &is_set)) {
+            return false;
+        }
+        q->is |= is_set ? flags[i].is : 0;
+    }
+    return true;
+}
+
+static bool read_families(
+    const struct http_request *request, struct http_answer *answer, struct machine_query *q)
+{
+    static const unsigned both = MACHINE_LEASED | MACHINE_LEASED6;
+
+    static const struct {
+        const char *name;
+        unsigned is;
+    } choices[] = {
+        { "ipv4", MACHINE_LEASED                   },
+        { "ipv6", MACHINE_LEASED6                  },
+        { "both", MACHINE_LEASED | MACHINE_LEASED6 },
+    };
+
+    const char *families = http_argument(request, "families");
+
+    for (unsigned i = 0; families != NULL && i < ARRAY_LENGTH(choices); i++) {
+        if (strcmp(families, choices[i].name) == 0) {
+            q->is |= choices[i].is;
+            q->is_not = both & ~choices[i].is;
+            return true;
+        }
+    }
+    if (families != NULL) {
+        refuse(answer, "families: expected ipv4, ipv6 or both");
+    }
+    return families == NULL;
+}
+
+static bool read_order(
+    const struct http_request *request, struct http_answer *answer, struct machine_query *q)
+{
+    static const char *const names[] = {
+        [MACHINES_BY_SEEN] = "seen",       [MACHINES_BY_NAME] = "name",
+        [MACHINES_BY_ADDRESS] = "address", [MACHINES_BY_NETWORK] = "network",
+        [MACHINES_BY_PORT] = "port",
+    };
+    const char *sort = http_argument(request, "sort");
+
+    sort = sort == NULL ? "-seen" : sort;
+    q->is_backward = sort[0] == '-';
+    for (unsigned i = 0; i < ARRAY_LENGTH(names); i++) {
+        if (strcmp(sort + q->is_backward, names[i]) == 0) {
+            q->order = (enum machine_order)i;
+            return true;
+        }
+    }
+    refuse(answer, "sort: expected name, address, network, port or seen, perhaps after -");
+    return false;
+}
+
+void api_list_machines(const struct http_request *request, struct http_answer *answer)
+{
+    struct machine_query q = { .limit = PAGE_DEFAULT };
+
+    if (read_page(request, answer, &q) && read_flags(request, answer, &q) &&
+        read_families(request, answer, &q) && read_order(request, answer, &q)) {
+        answer_found(answer, machines_find(request, answer, &q));
+    }
+}
+
+void api_list_waiting(const struct http_request *request, struct http_answer *answer)
+{
+    struct machine_query q = { .is = MACHINE_WAITING, .limit = PAGE_MAX };
+
+    if (read_page(request, answer, &q) && read_order(request, answer, &q)) {
+        answer_found(answer, machines_find(request, answer, &q));
+    }
+}
+
+json_t *machines_find_one(
+    const struct http_request *request, struct http_answer *answer, json_t *past)
+{
+    const struct machine_query q = { .id = request->captures[0], .limit = 1, .past = past };
+    struct selector selector;
+
+    if (!selector_parse(q.id, &selector) ||
+        (ip4_is_any(selector.address) && selector.v6.length == 0 &&
+         selector.client_id[0] == '\0')) {
+        refuse(answer, "expected an address, a prefix, a MAC address or an identifier in hex");
+        return NULL;
+    }
+
+    json_t *found = machines_find(request, answer, &q);
+    json_t *one = json_incref(json_array_get(json_object_get(found, "machines"), 0));
+
+    if (found != NULL && one == NULL) {
+        http_problem(answer, MHD_HTTP_NOT_FOUND, "no such client is known", NULL);
+    }
+    json_decref(found);
+    if (one != NULL && (!dns_names_add(request, answer, json_object_get(one, "leases")) ||
+                        !dns_names_add(request, answer, json_object_get(one, "leases6")) ||
+                        !dns_names_add(request, answer, json_object_get(one, "registrations")))) {
+        json_decref(one);
+        return NULL;
+    }
+    return one;
+}
+
+void api_get_machine(const struct http_request *request, struct http_answer *answer)
+{
+    answer_found(answer, machines_find_one(request, answer, NULL));
+}
+
+/* --- search --- */
+
+/* On the loop thread. */
+static bool read_address_state(struct call *call, const struct admin_sources *sources)
+{
+    const struct ip4 *address = call->input;
+    const struct network *network = NULL;
+    const struct subnet *subnet =
+        network_map_subnet_of(store_map(sources->store), *address, &network);
+    struct address_map map;
+    char cell[2] = "";
+
+    if (subnet != NULL) {
+        address_map_init(&map, sources, &call->arena, network, subnet);
+        cell[0] = (char)address_map_state(&map, *address);
+    }
+    call->json = json_pack(
+        "{s:o, s:s?, s:s?, s:b}",
+        "address",
+        rows_address(*address),
+        "network",
+        subnet == NULL ? NULL : status_text(&call->arena, network->name),
+        "cell",
+        subnet == NULL ? NULL : cell,
+        "free",
+        cell[0] == ADDRESS_FREE);
+    return false;
+}
+
+/* Returns the network and state of @text if it is an IPv4 address, else JSON null. Returns NULL,
+ * with @answer filled in, on failure. */
+static json_t *find_address(
+    const struct http_request *request, struct http_answer *answer, const char *text)
+{
+    static const struct call_task task = { read_address_state, NULL };
+    struct ip4 address = IP4_ANY;
+
+    if (!ip4_parse(text, &address) || ip4_is_any(address)) {
+        return json_null();
+    }
+
+    struct call *call = handler_read(request, &task, &address, sizeof address, answer);
+    json_t *found = call == NULL ? NULL : json_incref(call->json);
+
+    (void)call_free(call);
+    return found;
+}
+
+void api_search(const struct http_request *request, struct http_answer *answer)
+{
+    const struct machine_query q = {
+        .search = machines_read_search(request, answer, "text"),
+        .order = MACHINES_BY_FIT,
+        .limit = FOUND_MAX,
+        .networks = json_array(),
+    };
+    json_t *address = q.search == NULL ? NULL : find_address(request, answer, q.search);
+    json_t *found = address == NULL ? NULL : machines_find(request, answer, &q);
+
+    (void)json_object_set(found, "address", address);
+    (void)json_object_set(found, "networks", q.networks);
+    answer_found(answer, found);
+    json_decref(address);
+    json_decref(q.networks);
+}

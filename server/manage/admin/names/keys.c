@@ -1,0 +1,224 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/level.h"
+#include "proto/option/text.h"
+#include "server/manage/admin/common/feature_level.h"
+#include "server/manage/admin/common/secret_call.h"
+#include "server/services/dns/update/stored_keys.h"
+#include "storage/settings/names.h"
+
+/* /v1/names/keys: the TSIG keys for DDNS that the cluster keeps for all nodes. */
+
+static unsigned count_stored(const struct store *s)
+{
+    unsigned n = 0;
+
+    for (unsigned at = 0; store_next_secret(s, SECRET_KIND_TSIG, &at) != NULL;) {
+        n++;
+    }
+    return n;
+}
+
+/* Returns whether the settings sign a zone's updates with the key @name. If it is empty: whether
+ * they leave the choice to the nodes. */
+static bool is_in_settings(const struct store *s, struct bytes name)
+{
+    const struct network_map *map = store_map(s);
+    const struct names_settings *names = NULL;
+
+    for (unsigned at = 0; network_map_has_names(map) &&
+                          (names = settings_next_names(network_map_settings(map), &at)) != NULL;) {
+        if (names->n_servers > 0 && !names->is_unsigned && bytes_equal(names->key, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* --- listing --- */
+
+void api_list_dns_keys(const struct http_request *request, struct http_answer *answer)
+{
+    struct secret_list list;
+    struct call *call = secret_call_read(request, SECRET_KIND_TSIG, answer, &list);
+    struct tsig_key key;
+
+    if (call == NULL) {
+        return;
+    }
+
+    json_t *rows = json_array();
+
+    for (const struct cluster_secret *row = list.at; row < list.at + list.n; row++) {
+        (void)json_array_append_new(
+            rows,
+            json_pack(
+                "{s:s, s:s, s:o}",
+                "name",
+                node_text(row->shown),
+                "algorithm",
+                tsig_key_parse(row->hidden, &key) ? key.algorithm_word : "unknown",
+                "author",
+                rows_text(node_text(row->author))));
+    }
+    explicit_bzero(&key, sizeof key);
+    http_answer_json(answer, MHD_HTTP_OK, json_pack("{s:o}", "keys", rows));
+    (void)call_free(call);
+}
+
+/* --- adding --- */
+
+/* An older node would store the keys, but not sign with them when it leads. */
+static bool prepare_add(struct call *call, const struct admin_sources *sources)
+{
+    const struct change_secrets_command *c = &call->command.change_secrets;
+    const struct store *s = sources->store;
+    unsigned n = count_stored(s);
+
+    for (unsigned i = 0; i < c->n_items; i++) {
+        n += store_secret(s, SECRET_KIND_TSIG, node_text(c->items[i].name)) == NULL;
+    }
+    if (!store_has(s, FEATURE_TSIG_KEYS)) {
+        call->result.outcome = OUTCOME_UNSUPPORTED;
+        feature_level_explain(call, sources, LEVEL_OF_TSIG_KEYS);
+        return false;
+    }
+    if (n > TSIG_KEYS_MAX) {
+        call->result.outcome = OUTCOME_LIMITED;
+        (void)snprintf(
+            call->detail,
+            sizeof call->detail,
+            "the cluster keeps at most %d TSIG keys; remove some",
+            TSIG_KEYS_MAX);
+        return false;
+    }
+    if (n > 1 && is_in_settings(s, bytes_of_text(""))) {
+        call->note = "the cluster has several keys now, and signs with none of them where the "
+                     "settings name no key; write `key: NAME` beside `server`";
+    }
+    return true;
+}
+
+/* Returns why the cluster cannot keep @keys, or NULL. */
+static const char *why_not(const struct tsig_keys *keys)
+{
+    if (keys->problem[0] != '\0') {
+        return keys->problem;
+    }
+    for (unsigned i = 0; i < keys->n; i++) {
+        if (!text_is_domain(keys->at[i].name)) {
+            return "the name of a key may have only letters, digits, hyphens, underscores and dots";
+        }
+    }
+    _Static_assert(CHANGE_SECRETS_MAX == 16, "the message has the number");
+    return keys->n > CHANGE_SECRETS_MAX ? "at most 16 keys can be added at once" : NULL;
+}
+
+static void add_record(struct call *call, const struct tsig_key *key)
+{
+    char id[STORED_KEY_ID_MAX];
+    char statement[TSIG_STATEMENT_MAX];
+
+    secret_call_add(
+        call,
+        (struct secret_change){
+            .kind = bytes_of_text(SECRET_KIND_TSIG),
+            .name = bytes_of_text(stored_key_id(key->name, id)),
+            .shown = bytes_of_text(key->name),
+            .hidden = bytes_of_text(tsig_key_format(key, statement)),
+        });
+    explicit_bzero(statement, sizeof statement);
+}
+
+static void propose_keys(
+    const struct tsig_keys *keys, const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { prepare_add, NULL };
+    struct call *call = secret_call_new();
+
+    for (unsigned i = 0; i < keys->n; i++) {
+        add_record(call, &keys->at[i]);
+    }
+    if (call != NULL) {
+        call->task = &task;
+    }
+    handler_answer_change(request, answer, call);
+}
+
+void api_add_dns_keys(const struct http_request *request, struct http_answer *answer)
+{
+    const char *text = json_string_value(json_object_get(request->object, "text"));
+    struct tsig_keys *keys = malloc(sizeof *keys);
+
+    if (keys == NULL) {
+        return;
+    }
+    tsig_keys_parse(bytes_of_text(text == NULL ? "" : text), keys);
+
+    const char *why = why_not(keys);
+
+    if (why != NULL) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, why, NULL);
+    } else {
+        propose_keys(keys, request, answer);
+    }
+    (void)tsig_keys_free(keys);
+}
+
+/* --- removing --- */
+
+static bool prepare_remove(struct call *call, const struct admin_sources *sources)
+{
+    const struct store *s = sources->store;
+    const char *id = node_text(call->command.change_secrets.items[0].name);
+    const struct cluster_secret *row = store_secret(s, SECRET_KIND_TSIG, id);
+
+    if (row != NULL && (is_in_settings(s, row->shown) ||
+                        (count_stored(s) == 1 && is_in_settings(s, bytes_of_text(""))))) {
+        call->note = "the settings still use this key; DDNS updates fail until you add it again, "
+                     "unless the nodes have it in a file";
+    }
+    return true;
+}
+
+static void explain_remove(struct call *call, const struct admin_sources *sources)
+{
+    (void)sources;
+    if (call->result.outcome == OUTCOME_UNKNOWN) {
+        (void)snprintf(
+            call->detail,
+            sizeof call->detail,
+            "the cluster has no TSIG key of this name; see leasehold names key list");
+    }
+}
+
+void api_remove_dns_key(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { prepare_remove, explain_remove };
+    char name[TEXT_HOST_NAME_MAX];
+    char id[STORED_KEY_ID_MAX];
+
+    if (!text_parse_domain(request->captures[0], name)) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected the name of a key", NULL);
+        return;
+    }
+    for (char *at = name; *at != '\0'; at++) {
+        *at = ascii_lower(*at);
+    }
+
+    struct call *call = secret_call_new();
+
+    secret_call_add(
+        call,
+        (struct secret_change){
+            .kind = bytes_of_text(SECRET_KIND_TSIG),
+            .name = bytes_of_text(stored_key_id(name, id)),
+            .removes = true,
+        });
+    if (call != NULL) {
+        call->task = &task;
+    }
+    handler_answer_change(request, answer, call);
+}

@@ -1,0 +1,102 @@
+#include <stdio.h>
+
+#include "base/pasted.h"
+#include "base/strbuf.h"
+#include "server/config/values.h"
+#include "server/manage/admin/common/handler.h"
+
+/* GET /v1/names: a page of the view `names`. */
+
+enum {
+    SEARCH_MAX = 400,
+    WHERE_MAX = 512 + 4 * SEARCH_MAX, /* has the term twice, in hex */
+};
+
+struct page {
+    uint64_t offset, limit;
+    char where[WHERE_MAX];
+};
+
+/* Writes @term as an SQL expression in lower case. In hex it needs no escaping. */
+static void write_term(struct strbuf *sql, struct bytes term)
+{
+    char hex[2 * SEARCH_MAX + 1] = "";
+
+    strbuf_printf(sql, "lower(CAST(x'%s' AS TEXT))", bytes_format_hex(term, 0, hex, sizeof hex));
+}
+
+/* Returns false, with 400 in @answer, if a query argument is invalid. */
+static bool read_page(
+    const struct http_request *request, struct http_answer *answer, struct page *ret_page)
+{
+    const char *offset = http_argument(request, "offset");
+    const char *limit = http_argument(request, "limit");
+    const char *search = http_argument(request, "search");
+    struct bytes term = pasted_trim(bytes_of_text(search == NULL ? "" : search));
+    struct strbuf where = strbuf_of(ret_page->where, sizeof ret_page->where);
+    const char *error = NULL;
+    bool only_records = false;
+
+    ret_page->offset = 0;
+    ret_page->limit = ROWS_MAX;
+    if (offset != NULL && !values_parse_number(offset, INT32_MAX, &ret_page->offset)) {
+        error = "offset: expected a number";
+    } else if (
+        limit != NULL &&
+        (!values_parse_number(limit, ROWS_MAX, &ret_page->limit) || ret_page->limit == 0)) {
+        error = "limit: expected 1 to 10000";
+    } else if (term.n > SEARCH_MAX) {
+        error = "search: expected at most 400 characters";
+    }
+    if (error != NULL) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
+        return false;
+    }
+    if (!handler_read_flag(request, answer, "records", &only_records)) {
+        return false;
+    }
+    strbuf_printf(&where, "WHERE %s", only_records ? "source = 'record'" : "1");
+    if (term.n > 0) { /* the second test finds a MAC address that is written with hyphens */
+        strbuf_printf(
+            &where,
+            " AND (instr(printf('%%s.%%s. %%s %%s %%s', name, zone, address, target, network), ");
+        write_term(&where, term);
+        strbuf_printf(&where, ") OR instr(machine, replace(");
+        write_term(&where, term);
+        strbuf_printf(&where, ", '-', ':')))");
+    }
+    return true;
+}
+
+void api_list_names(const struct http_request *request, struct http_answer *answer)
+{
+    struct page page;
+    struct rows rows;
+    char sql[WHERE_MAX + 256];
+    char next[32];
+
+    if (!read_page(request, answer, &page)) {
+        return;
+    }
+    /* One more row shows whether there is a next page. */
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT * FROM names %s ORDER BY zone, name, address_n NULLS LAST, address "
+        "LIMIT %llu OFFSET %llu",
+        page.where,
+        (unsigned long long)page.limit + 1,
+        (unsigned long long)page.offset);
+    handler_wait_for_database(request);
+
+    const struct query_limits limits = { .rows = (uint32_t)page.limit, .ms = ROWS_LEASES_MS };
+    int r = handler_run_gated(request, sql, &limits, ROWS_AS_OBJECTS, &rows);
+
+    if (r != 0) {
+        handler_query_error(answer, r, rows.error);
+        return;
+    }
+    (void)snprintf(next, sizeof next, "%llu", (unsigned long long)page.offset + rows.n);
+    handler_answer_rows(answer, &rows, "names", rows.is_truncated ? next : NULL);
+    rows_deinit(&rows);
+}

@@ -1,0 +1,189 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/dns/question.h"
+#include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/names/forward.h"
+#include "server/manage/admin/status/status.h"
+#include "server/services/dns/update/ddns_target.h"
+#include "storage/settings/names.h"
+
+/* GET /v1/names/zones and /v1/names/forward: the DNS zones of the settings, and the configuration
+ * that makes a resolver forward them to the nodes. */
+
+/* Runs @task on the loop thread, and answers with its JSON, or with its `detail` as a conflict. */
+static void answer_with(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct call_task *task,
+    const struct resolver *resolver)
+{
+    struct call *call = handler_read(request, task, resolver, sizeof *resolver, answer);
+
+    if (call != NULL && call->detail[0] != '\0') {
+        http_problem(answer, MHD_HTTP_CONFLICT, call->detail, NULL);
+    } else if (call != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
+    }
+    (void)call_free(call);
+}
+
+/* --- zones --- */
+
+static json_t *zone_json(const struct names_settings *names)
+{
+    json_t *servers = json_array();
+    char text[DDNS_SERVER_TEXT_MAX];
+
+    for (unsigned i = 0; i < names->n_servers; i++) {
+        const struct ddns_server server = ddns_server_of(&names->servers[i]);
+
+        (void)json_array_append_new(servers, json_string(ddns_server_format(&server, text)));
+    }
+    return json_pack(
+        "{s:s%, s:o, s:[]}",
+        "zone",
+        (const char *)names->zone.at,
+        names->zone.n,
+        "servers",
+        servers,
+        "networks");
+}
+
+static json_t *resolvers_json(void)
+{
+    json_t *list = json_array();
+
+    for (const struct resolver *r = forward_resolvers; r < forward_resolvers + forward_n_resolvers;
+         r++) {
+        (void)json_array_append_new(
+            list, json_pack("{s:s, s:s}", "name", r->name, "title", r->title));
+    }
+    return list;
+}
+
+/* On the loop thread. */
+static bool read_zones(struct call *call, const struct admin_sources *sources)
+{
+    const struct settings *s = network_map_settings(store_map(sources->store));
+    json_t *zones = json_array();
+    json_t *by_name = json_object();
+
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network *n = &s->networks[i];
+        const struct names_settings *names = settings_names(s, n);
+
+        if (names == NULL) {
+            continue;
+        }
+
+        const char *name = (const char *)names->zone.at;
+
+        if (json_object_getn(by_name, name, names->zone.n) == NULL) {
+            (void)json_object_setn_new(by_name, name, names->zone.n, zone_json(names));
+            (void)json_array_append(zones, json_object_getn(by_name, name, names->zone.n));
+        }
+        (void)json_array_append_new(
+            json_object_get(json_object_getn(by_name, name, names->zone.n), "networks"),
+            json_stringn((const char *)n->name.at, n->name.n));
+    }
+    json_decref(by_name);
+    call->json = json_pack("{s:o, s:o}", "zones", zones, "resolvers", resolvers_json());
+    return false;
+}
+
+void api_list_zones(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { read_zones, NULL };
+
+    answer_with(request, answer, &task, forward_resolvers);
+}
+
+/* --- forwarding --- */
+
+static json_t *warnings_of(const struct forward *f, const struct resolver *r)
+{
+    json_t *warnings = forward_alias_warnings(f->zones, r);
+
+    for (unsigned i = 0; i < f->nodes->n_left_out; i++) {
+        (void)json_array_append_new(
+            warnings,
+            json_sprintf(
+                "node %lld is left out, because no address is known at which it answers DNS",
+                f->nodes->left_out[i]));
+    }
+    if (dns_nodes_have_other_port(f->nodes) && f->nodes->n > 1) {
+        (void)json_array_append_new(
+            warnings,
+            json_sprintf(
+                "this node listens at port %u; if the others do not, correct their lines",
+                f->nodes->at[0].port));
+    }
+    return warnings;
+}
+
+/* Returns NULL when out of memory. */
+static json_t *forward_json(
+    const struct zone_list *zones, const struct dns_nodes *nodes, const struct resolver *r)
+{
+    char *text = NULL;
+    size_t n = 0;
+    const struct forward f = { zones, nodes, open_memstream(&text, &n) };
+    json_t *json = NULL;
+
+    if (f.to == NULL) {
+        return NULL;
+    }
+    r->print(&f);
+    if (fclose(f.to) == 0) {
+        json = json_pack("{s:s, s:o}", "text", text, "warnings", warnings_of(&f, r));
+    }
+    free(text);
+    return json;
+}
+
+/* On the loop thread. */
+static bool read_forward(struct call *call, const struct admin_sources *sources)
+{
+    const struct resolver *r = call->input;
+    const struct settings *s = network_map_settings(store_map(sources->store));
+    const struct status *status = status_collect(sources, &call->arena);
+    json_t *facts = status == NULL ? NULL : status_json(&status_shape, status);
+    const struct dns_nodes nodes = dns_nodes_of_status(facts, s);
+    struct zone_list zones;
+
+    if (!zone_list_init(&zones, s, ZONE_ANSWERED) || facts == NULL) {
+        call->json = NULL; /* out of memory */
+    } else if (zones.n == 0) {
+        (void)snprintf(call->detail, sizeof call->detail, "the nodes answer for no zone");
+    } else if (nodes.n == 0) {
+        (void)snprintf(
+            call->detail, sizeof call->detail, "no address is known at which a node answers DNS");
+    } else if (dns_nodes_have_other_port(&nodes) && !r->knows_ports) {
+        (void)snprintf(
+            call->detail,
+            sizeof call->detail,
+            "%s asks only at port %d, and this node listens at port %u",
+            r->title,
+            DNS_PORT,
+            nodes.at[0].port);
+    } else {
+        call->json = forward_json(&zones, &nodes, r);
+    }
+    zone_list_deinit(&zones);
+    json_decref(facts);
+    return false;
+}
+
+void api_get_forwarding(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { read_forward, NULL };
+    const char *name = http_argument(request, "resolver");
+    const struct resolver *r = name == NULL ? NULL : forward_resolver_named(name);
+
+    if (r == NULL) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "resolver: " FORWARD_EXPECTED, NULL);
+        return;
+    }
+    answer_with(request, answer, &task, r);
+}

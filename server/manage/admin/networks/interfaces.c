@@ -1,0 +1,102 @@
+#include "server/dhcp/io/link.h"
+#include "server/dhcp/policy/failover/auto_links.h"
+#include "server/manage/admin/common/loop_read.h"
+
+/* GET /v1/interfaces: the interfaces of this host that can serve clients, with their networks. */
+
+static json_t *name_json(struct bytes name)
+{
+    return json_stringn((const char *)name.at, name.n);
+}
+
+static json_t *interface_json(
+    const struct admin_sources *sources, const struct interface_address *a)
+{
+    json_t *serves = json_array();
+
+    for (unsigned i = 0; i < sources->config->n_links; i++) {
+        if (udp_link_state(sources->udp, i)->index == a->index) {
+            (void)json_array_append_new(serves, name_json(sources->config->links[i].network));
+        }
+    }
+    return json_pack(
+        "{s:o, s:b, s:[], s:o}",
+        "interface",
+        rows_text(a->interface),
+        "up",
+        a->is_up,
+        "addresses",
+        "serves",
+        serves);
+}
+
+static json_t *address_json(const struct network_map *map, const struct interface_address *a)
+{
+    struct ip4_prefix prefix = { .length = a->length };
+    const struct network *network = NULL;
+    char subnet[IP4_PREFIX_TEXT_MAX];
+
+    prefix.network.value = a->address.value & ip4_prefix_mask(prefix).value;
+    return json_pack(
+        "{s:o, s:s, s:b, s:o}",
+        "address",
+        rows_address(a->address),
+        "subnet",
+        ip4_prefix_format(prefix, subnet),
+        "leased",
+        a->is_leased,
+        "network",
+        network_map_subnet_of(map, a->address, &network) == NULL ? json_null()
+                                                                 : name_json(network->name));
+}
+
+/* Runs on the loop thread. The kernel lists the addresses of an interface together. */
+static bool collect_interfaces(struct call *call, const struct admin_sources *sources)
+{
+    const struct interface_addresses *all = call->input;
+    const struct network_map *map = store_map(sources->store);
+    json_t *interfaces = json_array();
+    unsigned index = 0;
+
+    for (const struct interface_address *a = all->at; a < all->at + all->n; a++) {
+        if (!auto_links_counts(map, a)) {
+            continue;
+        }
+        if (a->index != index) {
+            index = a->index;
+            (void)json_array_append_new(interfaces, interface_json(sources, a));
+        }
+
+        json_t *last = json_array_get(interfaces, json_array_size(interfaces) - 1);
+
+        (void)json_array_append_new(json_object_get(last, "addresses"), address_json(map, a));
+    }
+    call->json = json_pack(
+        "{s:I, s:b, s:o}",
+        "node",
+        (json_int_t)sources->config->node,
+        "auto",
+        sources->config->links_are_auto,
+        "interfaces",
+        interfaces);
+    return false;
+}
+
+void api_list_interfaces(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { collect_interfaces, NULL };
+    struct interface_addresses all;
+    struct addresses *kernel = NULL;
+    struct call *call = NULL;
+
+    if (addresses_new(&kernel) != 0 || link_read_addresses(kernel, &all) != 0) {
+        http_problem(answer, MHD_HTTP_SERVICE_UNAVAILABLE, "the interfaces cannot be read", NULL);
+    } else {
+        call = handler_read(request, &task, &all, sizeof all, answer);
+    }
+    if (call != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
+    }
+    (void)call_free(call);
+    (void)addresses_free(kernel);
+}

@@ -1,0 +1,255 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/config/values.h"
+#include "server/dhcp/exchange/holds.h"
+#include "server/dhcp/policy/admission.h"
+#include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/leases/lent.h"
+#include "server/manage/admin/status/status6.h"
+#include "storage/settings/network6.h"
+
+/* GET /v1/networks: the configured networks, with their pool utilization. */
+
+enum { LIMIT_USUAL = 100, SUBNETS6_SHOWN = 16 };
+
+struct listed {
+    unsigned index; /* index in the settings */
+    char name[NETWORK_NAME_MAX];
+    unsigned n_subnets;
+    struct ip4_prefix subnet; /* the first one */
+    struct pool_figures use;
+    uint64_t recallable;
+    bool has_v6;
+    unsigned n_subnets6;
+    struct prefix6 *subnets6; /* includes the prefix delegation pools */
+    struct use6 use6;
+};
+
+struct list {
+    unsigned n;
+    struct listed *at;
+};
+
+static void collect_v6(
+    struct arena *arena,
+    const struct admin_sources *sources,
+    const struct network *network,
+    struct listed *l)
+{
+    const struct network6 *n = &network->ipv6;
+
+    l->has_v6 = true;
+    l->use6 = status_v6_use(sources, network);
+    l->subnets6 =
+        arena_array(arena, (size_t)n->n_subnets + n->n_delegations + 1, sizeof *l->subnets6);
+    for (unsigned i = 0; l->subnets6 != NULL && i < n->n_subnets + n->n_delegations; i++) {
+        l->subnets6[l->n_subnets6++] =
+            i < n->n_subnets ? n->subnets[i].prefix : n->delegations[i - n->n_subnets].prefix;
+    }
+}
+
+static void count_lent(const struct admin_sources *sources, struct list *list)
+{
+    const struct network_map *map = store_map(sources->store);
+
+    for (struct lent_walk w = { .loan = NULL }; list->at != NULL && lent_next_free(sources, &w);) {
+        const struct network *network = NULL;
+
+        if (w.is_ipv6) {
+            network = network6_locate(map, w.row6.prefix).network;
+        } else {
+            (void)network_map_subnet_of(map, w.row.address, &network);
+        }
+        if (network == NULL) {
+            continue;
+        }
+
+        struct listed *l = &list->at[network - network_map_settings(map)->networks];
+
+        if (w.is_ipv6) {
+            l->use6.used++;
+        } else if (l->use.free > 0) {
+            l->use.used++;
+            l->use.free--;
+        }
+    }
+}
+
+/* Runs on the loop thread. It costs as much as the pool count that the loop does every second. */
+static bool collect_networks(struct call *call, const struct admin_sources *sources)
+{
+    const struct network_map *map = store_map(sources->store);
+    const struct settings *settings = network_map_settings(map);
+    struct list *list = call->input;
+
+    list->at = arena_array(&call->arena, settings->n_networks + 1, sizeof *list->at);
+    for (; list->at != NULL && list->n < settings->n_networks; list->n++) {
+        const struct network *network = &settings->networks[list->n];
+        struct listed *l = &list->at[list->n];
+
+        l->index = list->n;
+        l->n_subnets = network->n_subnets;
+        memcpy(l->name, network->name.at, network->name.n);
+        for (unsigned i = 0; i < network->n_subnets; i++) {
+            unsigned n = 0;
+            const struct pool_map *pools = network_map_pools(map, &network->subnets[i], &n);
+
+            l->subnet = network->subnets[0].prefix;
+            pool_figures_add(&l->use, map, store_leases(sources->store), pools, n);
+            l->recallable += exchanges_recallable4(sources->exchanges, pools, n).used;
+        }
+        l->recallable = l->recallable < l->use.used ? l->recallable : l->use.used;
+        if (network->ipv6.is_on) {
+            collect_v6(&call->arena, sources, network, l);
+        }
+    }
+    count_lent(sources, list);
+    return false;
+}
+
+static int fullest_first(const void *a, const void *b)
+{
+    const struct listed *one = a, *other = b;
+    uint64_t ours = (one->use.size - one->use.free - one->recallable) *
+                    (other->use.size + (other->use.size == 0));
+    uint64_t theirs = (other->use.size - other->use.free - other->recallable) *
+                      (one->use.size + (one->use.size == 0));
+
+    if (one->use6.is_full != other->use6.is_full) {
+        return one->use6.is_full ? -1 : 1;
+    }
+    return ours != theirs ? (ours > theirs ? -1 : 1) : (int)one->index - (int)other->index;
+}
+
+static bool matches_v6(const struct listed *l, const char *search)
+{
+    char text[PREFIX6_TEXT_MAX];
+    struct prefix6 wanted;
+    bool is_prefix = l->has_v6 && prefix6_parse_short(search, &wanted);
+
+    for (unsigned i = 0; i < l->n_subnets6; i++) {
+        if (strcasestr(prefix6_format(l->subnets6[i], text), search) != NULL ||
+            (is_prefix && prefix6_overlaps(l->subnets6[i], wanted))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static json_t *v6_json(const struct listed *l)
+{
+    json_t *subnets = json_array();
+    char text[PREFIX6_TEXT_MAX];
+
+    for (unsigned i = 0; i < l->n_subnets6 && i < SUBNETS6_SHOWN; i++) {
+        (void)json_array_append_new(subnets, json_string(prefix6_format(l->subnets6[i], text)));
+    }
+    return json_pack(
+        "{s:o, s:I, s:b}",
+        "subnets",
+        subnets,
+        "used",
+        (json_int_t)l->use6.used,
+        "full",
+        l->use6.is_full);
+}
+
+static bool matches(const struct listed *l, const char *search)
+{
+    char subnet[IP4_PREFIX_TEXT_MAX];
+    struct ip4 address;
+    struct ip4_prefix wanted;
+
+    return search == NULL || strcasestr(l->name, search) != NULL || matches_v6(l, search) ||
+           (l->n_subnets > 0 &&
+            (strstr(ip4_prefix_format(l->subnet, subnet), search) != NULL ||
+             (ip4_prefix_parse(search, &wanted) && ip4_prefix_overlaps(l->subnet, wanted)) ||
+             (ip4_parse(search, &address) && ip4_prefix_contains(l->subnet, address))));
+}
+
+static json_t *listed_json(const struct listed *l)
+{
+    char subnet[IP4_PREFIX_TEXT_MAX];
+
+    return json_pack(
+        "{s:s, s:s?, s:i, s:I, s:I, s:I, s:I, s:o*}",
+        "network",
+        l->name,
+        "subnet",
+        l->n_subnets == 0 ? NULL : ip4_prefix_format(l->subnet, subnet),
+        "n_subnets",
+        (int)l->n_subnets,
+        "size",
+        (json_int_t)l->use.size,
+        "used",
+        (json_int_t)l->use.used,
+        "free",
+        (json_int_t)l->use.free,
+        "recallable",
+        (json_int_t)l->recallable,
+        "ipv6",
+        l->has_v6 ? v6_json(l) : NULL);
+}
+
+static json_t *page_json(const struct list *list, const char *search, uint64_t from, uint64_t end)
+{
+    json_t *networks = json_array();
+    uint64_t total = 0;
+
+    for (unsigned i = 0; i < list->n; i++) {
+        bool is_wanted = matches(&list->at[i], search);
+
+        if (is_wanted && total >= from && total < end) {
+            (void)json_array_append_new(networks, listed_json(&list->at[i]));
+        }
+        total += is_wanted;
+    }
+    return json_pack(
+        "{s:I, s:o, s:o}",
+        "total",
+        (json_int_t)total,
+        "next",
+        total > end ? json_integer((json_int_t)end) : json_null(),
+        "networks",
+        networks);
+}
+
+/* Leaves *@ret as it is when the argument is not given. */
+static bool read_count(const struct http_request *request, const char *name, uint64_t *ret)
+{
+    const char *text = http_argument(request, name);
+
+    return text == NULL || values_parse_number(text, INT32_MAX, ret);
+}
+
+void api_list_networks(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { collect_networks, NULL };
+    const char *sort = http_argument(request, "sort");
+    uint64_t offset = 0, limit = LIMIT_USUAL;
+
+    if (!read_count(request, "offset", &offset) || !read_count(request, "limit", &limit)) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "offset, limit: expected a number", NULL);
+        return;
+    }
+    if (sort != NULL && strcmp(sort, "fullest") != 0) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "sort: expected fullest", NULL);
+        return;
+    }
+
+    struct call *call =
+        handler_read(request, &task, &(struct list){ 0 }, sizeof(struct list), answer);
+    struct list *list = call == NULL ? NULL : call->input;
+
+    if (list != NULL) {
+        if (sort != NULL) {
+            qsort(list->at, list->n, sizeof *list->at, fullest_first);
+        }
+        http_answer_json(
+            answer,
+            MHD_HTTP_OK,
+            page_json(list, http_argument(request, "search"), offset, offset + limit));
+    }
+    (void)call_free(call);
+}

@@ -1,0 +1,65 @@
+#include <string.h>
+
+#include "server/dhcp/io/router_probe.h"
+#include "server/manage/admin/common/loop_read.h"
+
+/* GET /v1/networks/{network}/routers: the global prefixes that routers advertise on a link. */
+
+struct lookup {
+    char network[NETWORK_NAME_MAX + 1];
+    char interface[IFNAMSIZ]; /* empty: this node has none in the network */
+};
+
+static bool find_interface(struct call *call, const struct admin_sources *sources)
+{
+    struct lookup *l = call->input;
+
+    for (unsigned i = 0; i < sources->config->n_links; i++) {
+        if (bytes_equal(sources->config->links[i].network, bytes_of_text(l->network))) {
+            memcpy(l->interface, udp_link_state(sources->udp, i)->name, IFNAMSIZ);
+        }
+    }
+    return false;
+}
+
+static json_t *probe(const char *interface)
+{
+    struct router_offers offers;
+    int error = router_probe(interface, &offers);
+    json_t *routers = json_array();
+
+    for (const struct router_offer *o = offers.at; o < offers.at + offers.n; o++) {
+        char router[IP6_TEXT_MAX];
+        char prefix[PREFIX6_TEXT_MAX];
+        json_t *one = json_pack(
+            "{s:s, s:s, s:b}",
+            "router",
+            ip6_format(o->router, router),
+            "prefix",
+            prefix6_format(o->prefix, prefix),
+            "managed",
+            o->is_managed);
+
+        (void)json_array_append_new(routers, one);
+    }
+    return json_pack(
+        "{s:o, s:s?}", "routers", routers, "error", error == 0 ? NULL : strerror(error));
+}
+
+void api_list_routers(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { find_interface, NULL };
+    struct lookup wanted = { .interface = "" };
+
+    memcpy(wanted.network, request->captures[0], strnlen(request->captures[0], NETWORK_NAME_MAX));
+
+    struct call *call = handler_read(request, &task, &wanted, sizeof wanted, answer);
+    const struct lookup *found = call == NULL ? NULL : call->input;
+
+    if (found != NULL && found->interface[0] == '\0') {
+        http_problem(answer, MHD_HTTP_NOT_FOUND, "this node has no link to the network", NULL);
+    } else if (found != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, probe(found->interface));
+    }
+    (void)call_free(call);
+}

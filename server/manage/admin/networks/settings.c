@@ -1,0 +1,682 @@
+#include "server/manage/admin/networks/settings.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "base/hash.h"
+#include "base/log.h"
+#include "server/config/settings_notes.h"
+#include "server/config/values.h"
+#include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/settings_body.h"
+#include "server/manage/admin/drift/outdated.h"
+#include "server/manage/admin/networks/link_forecast.h"
+#include "server/manage/admin/networks/renumber.h"
+#include "server/manage/admin/networks/schema.h"
+#include "server/manage/admin/networks/settings_warnings.h"
+#include "server/manage/review/changes.h"
+#include "storage/state/forecast.h"
+
+/* /v1/settings: reads the current and earlier versions of the settings, and applies a new
+ * network.yaml. */
+
+/* Answers with the one row of @sql, whose first column is the version. The row stays text: it may
+ * have megabytes, and several times that as a JSON tree. */
+static void answer_version(
+    const struct http_request *request, struct http_answer *answer, const char *sql)
+{
+    static const struct query_limits one = { .rows = 1, .ms = ROWS_SQL_MS };
+    struct rows rows;
+
+    handler_wait_for_database(request);
+
+    int r = handler_run_gated(request, sql, &one, ROWS_AS_OBJECTS, &rows);
+
+    if (r != 0) {
+        handler_query_error(answer, r, rows.error);
+        return;
+    }
+    if (rows.n == 0) {
+        http_problem(
+            answer,
+            MHD_HTTP_NOT_FOUND,
+            "there are no such settings, or they are no longer kept",
+            NULL);
+    } else {
+        answer->etag = strtoull(rows.last, NULL, 10);
+        http_answer_text(
+            /* strips the brackets of the list */
+            answer,
+            strndup(rows.list + 1, strlen(rows.list) - 2));
+    }
+    rows_deinit(&rows);
+}
+
+void api_get_settings(const struct http_request *request, struct http_answer *answer)
+{
+    answer_version(
+        request,
+        answer,
+        "SELECT version, applied_at, author, comment, source FROM settings WHERE in_force");
+}
+
+void api_list_settings(const struct http_request *request, struct http_answer *answer)
+{
+    handler_answer_list(
+        request,
+        answer,
+        "SELECT version, applied_at, author, comment, in_force, applied_index, file FROM settings "
+        "ORDER BY version DESC",
+        "versions");
+}
+
+void api_get_settings_version(const struct http_request *request, struct http_answer *answer)
+{
+    uint64_t version = 0;
+    char sql[160];
+
+    if (!values_parse_number(request->captures[0], INT64_MAX, &version)) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected a version, a number", NULL);
+        return;
+    }
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT version, applied_at, author, comment, source FROM settings WHERE version = %llu",
+        (unsigned long long)version);
+    answer_version(request, answer, sql);
+}
+
+/* The origin of uploaded settings. */
+struct origin {
+    char file[OUTDATED_NAME_MAX]; /* empty: an edit of the current version */
+    struct outdated outdated;
+    const struct network_map *rows; /* that come with them, from a backup or moved; or NULL */
+    const struct renumbering *renumbering; /* NULL unless it is asked for */
+};
+
+struct settings_input {
+    uint64_t expected_version;           /* from If-Match; UINT64_MAX: any */
+    struct put_settings_command command; /* complete except for the version */
+    struct bytes document;
+};
+
+static bool prepare(struct call *call, const struct admin_sources *sources)
+{
+    const struct settings_input *input = call->input;
+    uint64_t version = network_map_version(store_map(sources->store));
+
+    call->command = (struct command){
+        .kind = COMMAND_PUT_SETTINGS,
+        .put_settings = input->command,
+    };
+    call->command.put_settings.version = version + 1;
+    if (store_level(sources->store) < LEVEL_OF_SETTINGS_FILE) {
+        call->command.put_settings.file = bytes_of(NULL, 0);
+        call->command.put_settings.undone_since = 0;
+    }
+    call->version = version + 1;
+    call->result.outcome = OUTCOME_STALE;
+    return input->expected_version == UINT64_MAX || input->expected_version == version;
+}
+
+/* Names the first reservation added through the API that conflicts with the new settings. */
+static void explain(struct call *call, const struct admin_sources *sources)
+{
+    const struct settings_input *input = call->input;
+    const struct reservation_table *kept = operator_reservations(store_map(sources->store));
+    const struct network_map *ready = store_expected(sources->store, &call->command.put_settings);
+    struct network_map *map = NULL;
+    struct settings_document *document = NULL;
+
+    if (call->result.outcome == OUTCOME_CONFLICT && ready != NULL) {
+        call->obstacle = change_explain_conflict(ready, kept, call->detail);
+    } else if (
+        call->result.outcome == OUTCOME_CONFLICT &&
+        settings_decode(input->document, &document) == 0 &&
+        network_map_new(&map, document, 1) == 0) {
+        call->obstacle = change_explain_conflict(map, kept, call->detail);
+    }
+    map = network_map_free(map);
+}
+
+static const struct call_task put_task = { .prepare = prepare, .explain = explain };
+
+/* Creates the call, with copies of the settings and their text. Returns NULL when out of memory. */
+static struct call *settings_call(
+    const struct http_request *request,
+    const struct settings_file *settings,
+    uint64_t version,
+    const struct origin *origin)
+{
+    struct call *call = call_new(CALL_PROPOSE);
+    struct settings_input *input =
+        call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
+    const char *comment = http_argument(request, "comment");
+    char author[HTTP_AUTHOR_MAX];
+
+    if (input == NULL) {
+        return call_free(call);
+    }
+    call->task = &put_task;
+    call->input = input;
+    input->expected_version = version;
+
+    struct put_settings_command *c = &input->command;
+
+    input->document = arena_copy(&call->arena, settings->encoded);
+    settings_file_put(settings, request->body, c);
+    c->document = c->packed.n > 0 ? c->document : input->document;
+    c->source = arena_copy(&call->arena, c->source);
+    c->packed = arena_copy(&call->arena, c->packed);
+    c->comment = arena_copy(&call->arena, bytes_of_text(comment == NULL ? "" : comment));
+    c->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
+    c->file = arena_copy(&call->arena, bytes_of_text(origin->file));
+    c->undone_since = origin->outdated.since;
+    call->json = json_pack("{s:O*}", "undoes", origin->outdated.undoes);
+    return call->arena.is_exhausted ? call_free(call) : call;
+}
+
+/* --- notes and warnings --- */
+
+/* Returns what is doubtful in the valid file itself, as a JSON array. */
+static json_t *notes_of(const struct settings_file *settings, struct bytes text)
+{
+    struct config_problems *notes = calloc(1, sizeof *notes);
+    json_t *json = NULL;
+    json_t *list = NULL;
+
+    if (notes != NULL && settings_notes(settings, text, notes) == 0) {
+        json = handler_problems_json(notes);
+        list = json_incref(json_object_get(json, "problems"));
+        json_decref(json);
+    }
+    free(notes);
+    return list;
+}
+
+/* Returns an object with the `notes` and `warnings` on @settings, or NULL with @answer filled
+ * in. @rows is as for settings_warnings(). */
+static json_t *judge(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct network_map *rows)
+{
+    json_t *warnings = settings_warnings(request, answer, settings, rows);
+
+    return warnings == NULL ? NULL
+                            : json_pack(
+                                  "{s:o, s:o}",
+                                  "notes",
+                                  notes_of(settings, request->body),
+                                  "warnings",
+                                  warnings);
+}
+
+/* Adds the members of @judgement to a result or a conflict. When out of memory, @answer stays as it
+ * is, because it may report a change. */
+static void add_judgement(struct http_answer *answer, json_t *judgement)
+{
+    bool is_meant = answer->status == MHD_HTTP_OK || answer->status == MHD_HTTP_CONFLICT;
+    json_t *body =
+        is_meant && answer->body != NULL ? json_loads(answer->body, JSON_ALLOW_NUL, NULL) : NULL;
+    char *text = json_object_update(body, judgement) == 0
+                     ? json_dumps(body, JSON_COMPACT | JSON_ENSURE_ASCII)
+                     : NULL;
+
+    if (text != NULL) {
+        free(answer->body);
+        answer->body = text;
+    }
+    json_decref(body);
+}
+
+/* The role `read` may ask this, so large files are parsed one at a time. */
+void api_check_settings(const struct http_request *request, struct http_answer *answer)
+{
+    if (query_gate_enter(request->gate) != 0) {
+        handler_query_error(answer, ROWS_BUSY, NULL);
+        return;
+    }
+
+    struct settings_file *settings = settings_read(request, answer);
+    json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings, NULL);
+
+    if (judgement != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, judgement);
+    }
+    settings = settings_file_free(settings);
+    query_gate_leave(request->gate);
+}
+
+/* --- dry run --- */
+
+enum { EXAMPLES_MAX = 10 };
+
+static const char *const fate_names[FORECAST_FATES] = {
+    [FORECAST_STAYS] = "stays",     [FORECAST_UNTIL_BOOT] = "until_boot",
+    [FORECAST_MOVES] = "moves",     [FORECAST_REFUSED] = "refused",
+    [FORECAST_DROPPED] = "dropped", [FORECAST_BY_CLASS] = "by_class",
+};
+
+static json_t *hit_json(const struct forecast_hit *h)
+{
+    char text[PREFIX6_TEXT_MAX];
+    json_t *hit = json_pack(
+        "{s:s}",
+        "address",
+        h->prefix.length > 0 ? prefix6_format_short(h->prefix, text)
+                             : ip4_format(h->address, text));
+
+    if (h->to_prefix.length > 0) {
+        (void)json_object_set_new(hit, "to", json_string(prefix6_format_short(h->to_prefix, text)));
+    }
+    if (!ip4_is_any(h->to)) {
+        (void)json_object_set_new(hit, "to", json_string(ip4_format(h->to, text)));
+    }
+    return hit;
+}
+
+/* Appends the leases with the outcome @fate to @hits, and returns the first of them as examples. */
+static json_t *list_hits(const struct forecast *f, enum forecast_fate fate, json_t *hits)
+{
+    json_t *examples = json_array();
+
+    for (unsigned i = 0; i < f->n[fate] && i < FORECAST_HITS_MAX; i++) {
+        struct bytes name = f->hits[fate][i].hostname;
+        json_t *hit = hit_json(&f->hits[fate][i]);
+
+        if (i < EXAMPLES_MAX) {
+            (void)json_array_append_new(examples, json_copy(hit));
+        }
+        (void)json_object_set_new(hit, "fate", json_string(fate_names[fate]));
+        if (name.n > 0) {
+            (void)json_object_set_new(hit, "hostname", json_stringn((const char *)name.at, name.n));
+        }
+        (void)json_array_append_new(hits, hit);
+    }
+    return examples;
+}
+
+static json_t *forecast_json(const struct forecast *f, json_t *misplaced_take)
+{
+    json_t *json = json_pack("{s:b}", "dry_run", true);
+    json_t *examples = json_object();
+    json_t *hits = json_array();
+    bool is_whole = true;
+
+    for (enum forecast_fate fate = FORECAST_STAYS; fate < FORECAST_FATES; fate++) {
+        (void)json_object_set_new(json, fate_names[fate], json_integer((json_int_t)f->n[fate]));
+        if (fate != FORECAST_STAYS) {
+            (void)json_object_set_new(examples, fate_names[fate], list_hits(f, fate, hits));
+            is_whole = is_whole && f->n[fate] <= FORECAST_HITS_MAX;
+        }
+    }
+    if (f->n_rebinding > 0) {
+        char duid[DUID_TEXT_MAX];
+
+        (void)json_object_set_new(json, "rebinds", json_integer((json_int_t)f->n_rebinding));
+        (void)json_object_set_new(
+            json, "lost_duid", json_string(duid_format(duid_bytes(&f->lost_duid), duid)));
+    }
+    (void)json_object_set_new(json, "examples", examples);
+    (void)json_object_set_new(json, "hits", hits);
+    (void)json_object_set_new(json, "hits_are_all", json_boolean(is_whole));
+    (void)json_object_set_new(json, "misplaced", misplaced_take);
+    return json;
+}
+
+static void answer_forecast(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct origin *origin)
+{
+    struct forecast f;
+    struct link_forecast links;
+    char detail[CALL_DETAIL_MAX] = "";
+
+    handler_wait_for_database(request);
+    if (!link_forecast_init(request, answer, &links)) {
+        return;
+    }
+
+    const struct forecast_change change = { settings->encoded, origin->rows };
+    int r = forecast_run_change(request->database, change, link_forecast_impact, &links, &f);
+
+    if (r == 0) {
+        json_t *misplaced = link_forecast_misplaced(&links, f.map);
+        json_t *json = forecast_json(&f, misplaced);
+
+        (void)json_object_update_new(json, changes_of_settings(f.kept, f.map));
+        if (origin->outdated.undoes != NULL) {
+            (void)json_object_set(json, "undoes", origin->outdated.undoes);
+        }
+        if (origin->renumbering != NULL) {
+            (void)json_object_set_new(json, "renumbered", renumbering_json(origin->renumbering));
+        }
+        http_answer_json(answer, MHD_HTTP_OK, json);
+    } else if (r == FORECAST_CONFLICT) {
+        const uint64_t id = change_explain_conflict(f.map, operator_reservations(f.kept), detail);
+
+        http_problem(answer, MHD_HTTP_CONFLICT, detail, change_obstacle_json(id));
+    } else {
+        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+    }
+    forecast_deinit(&f);
+    link_forecast_deinit(&links);
+}
+
+static bool comment_is_good(const struct http_request *request, struct http_answer *answer)
+{
+    const char *comment = http_argument(request, "comment");
+
+    if (comment == NULL || values_is_note(comment)) {
+        return true;
+    }
+    http_problem(answer, MHD_HTTP_BAD_REQUEST, "comment: expected " VALUES_NOTE_EXPECTED, NULL);
+    return false;
+}
+
+void settings_review(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct network_map *rows)
+{
+    const struct origin origin = { .rows = rows };
+    json_t *judgement =
+        comment_is_good(request, answer) ? judge(request, answer, settings, rows) : NULL;
+
+    if (judgement != NULL && settings_level_allows(request, answer, settings)) {
+        answer_forecast(request, answer, settings, &origin);
+    }
+    add_judgement(answer, judgement);
+    json_decref(judgement);
+}
+
+void settings_replace(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    uint64_t version,
+    const char *comment)
+{
+    static const struct origin edit = { .file = "" };
+    struct call *call = settings_call(request, settings, version, &edit);
+    struct settings_input *input = call == NULL ? NULL : call->input;
+
+    if (input != NULL && input->command.comment.n == 0) {
+        input->command.comment = arena_copy(&call->arena, bytes_of_text(comment));
+    }
+    handler_answer_change(request, answer, call);
+}
+
+/* --- settings that an older version has stored --- */
+
+static uint64_t add_max(uint64_t hash, const struct lease_times *times)
+{
+    return hash64(bytes_of(&times->max, sizeof times->max), hash);
+}
+
+/* Returns a hash of the maximum lease times, which were longer for the same text before 0.5.0. */
+static uint64_t hash_of_maxima(const struct settings *s)
+{
+    uint64_t hash = 0;
+
+    for (unsigned j = 0; j < s->n_networks; j++) {
+        const struct network *n = &s->networks[j];
+
+        for (unsigned i = 0; i < n->n_subnets; i++) {
+            hash = add_max(hash, &n->subnets[i].times);
+            for (unsigned k = 0; k < n->subnets[i].n_pools; k++) {
+                hash = add_max(hash, &n->subnets[i].pools[k].times);
+            }
+        }
+    }
+    for (unsigned i = 0; i < s->n_classes; i++) {
+        hash = add_max(hash, &s->classes[i].times);
+    }
+    return hash;
+}
+
+static bool read_maxima(struct call *call, const struct admin_sources *sources)
+{
+    call->id = hash_of_maxima(network_map_settings(store_map(sources->store)));
+    return false;
+}
+
+/* Returns whether the current settings have other maxima than @parsed, which has the same text. */
+static bool is_stored_otherwise(const struct http_request *request, const struct settings *parsed)
+{
+    static const struct call_task task = { read_maxima, NULL };
+    struct http_answer none = { .status = 0 };
+    struct call *call = call_new(CALL_READ);
+    bool differs = false;
+
+    if (call != NULL) {
+        call->task = &task;
+        call = handler_call(request, call, CALL_WAIT_MS, &none);
+    }
+    differs = call != NULL && call->id != hash_of_maxima(parsed);
+    (void)call_free(call);
+    free(none.body);
+    return differs;
+}
+
+/* Returns the row of the current settings, or NULL. */
+static json_t *find_in_force(const struct http_request *request)
+{
+    struct http_answer none = { .status = 0 };
+    json_t *row = handler_find_row(
+        request,
+        &none,
+        "SELECT version, applied_index, applied_at, source FROM settings WHERE in_force",
+        "no settings");
+
+    free(none.body);
+    return row;
+}
+
+static struct bytes source_of(const json_t *row)
+{
+    const json_t *source = json_object_get(row, "source");
+
+    return bytes_of(json_string_value(source), json_string_length(source));
+}
+
+static uint64_t version_of(const json_t *row)
+{
+    return (uint64_t)json_integer_value(json_object_get(row, "version"));
+}
+
+void settings_reapply(const struct http_request *request)
+{
+    json_t *row = find_in_force(request);
+    struct http_request again = *request;
+    struct http_answer answer = { .status = MHD_HTTP_OK };
+    struct settings_file *settings = NULL;
+
+    again.body = source_of(row);
+    settings = again.body.n == 0 ? NULL : settings_read(&again, &answer);
+    if (settings != NULL && is_stored_otherwise(request, &settings->value)) {
+        settings_replace(
+            &again,
+            &answer,
+            settings,
+            version_of(row),
+            "upgrade: a single lease time is also the maximum");
+    }
+    if (answer.status != MHD_HTTP_OK) {
+        log_warning(
+            "settings-not-upgraded",
+            "status=%u next=\"run `leasehold upgrade finish` again\"",
+            (unsigned)answer.status);
+    }
+    free(answer.body);
+    settings = settings_file_free(settings);
+    json_decref(row);
+}
+
+/* --- applying --- */
+
+/* If the body is identical to the current settings, answers "unchanged" without a log entry.
+ * Returns false if it differs, or if If-Match names another version. */
+static bool answer_unchanged(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings *parsed,
+    uint64_t expected_version)
+{
+    json_t *row = find_in_force(request);
+    uint64_t version = version_of(row);
+    bool is_same = row != NULL && bytes_equal(source_of(row), request->body) &&
+                   (expected_version == UINT64_MAX || expected_version == version) &&
+                   !is_stored_otherwise(request, parsed);
+
+    if (is_same) {
+        answer->etag = version;
+        http_answer_json(
+            answer,
+            MHD_HTTP_OK,
+            json_pack(
+                "{s:I, s:O, s:O, s:[], s:b}",
+                "version",
+                (json_int_t)version,
+                "index",
+                json_object_get(row, "applied_index"),
+                "applied_at",
+                json_object_get(row, "applied_at"),
+                "lagging",
+                "unchanged",
+                true));
+    }
+    json_decref(row);
+    return is_same;
+}
+
+/*
+ * Checks whether the body is an outdated file. The check is skipped for a request with If-Match and
+ * no file name, which is an edit of the current version. Returns false, with @answer filled in, on
+ * failure.
+ */
+static bool find_origin(
+    const struct http_request *request, struct http_answer *answer, struct origin *ret)
+{
+    const char *path = http_header(request, API_FILE_HEADER);
+
+    if (path != NULL && path[0] != '\0') {
+        (void)outdated_name(request->tokens == NULL ? request->node : 0, path, ret->file);
+    } else if (http_header(request, MHD_HTTP_HEADER_IF_MATCH) == NULL) {
+        (void)outdated_name(0, "-", ret->file);
+    } else {
+        return true;
+    }
+    handler_wait_for_database(request);
+    if (outdated_check(request->database, ret->file, request->body, &ret->outdated) != 0) {
+        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+        return false;
+    }
+    return true;
+}
+
+static void refuse_outdated(struct http_answer *answer, const struct outdated *outdated)
+{
+    char detail[CALL_DETAIL_MAX];
+
+    (void)snprintf(
+        detail,
+        sizeof detail,
+        "the file would undo changes that were made elsewhere, from version %llu on; nothing is "
+        "changed. A dry run shows them, and `leasehold settings edit` keeps them",
+        (unsigned long long)outdated->since);
+    http_problem(answer, MHD_HTTP_CONFLICT, detail, json_pack("{s:O}", "undoes", outdated->undoes));
+}
+
+struct put_arguments {
+    bool is_dry_run, is_strict, renumbers;
+    uint64_t version; /* from If-Match; UINT64_MAX: any */
+};
+
+static bool read_arguments(
+    const struct http_request *request, struct http_answer *answer, struct put_arguments *ret)
+{
+    if (!handler_read_flag(request, answer, "dry-run", &ret->is_dry_run) ||
+        !handler_read_flag(request, answer, "strict", &ret->is_strict) ||
+        !handler_read_flag(request, answer, "renumber", &ret->renumbers) ||
+        !handler_read_if_match(request, answer, &ret->version)) {
+        return false;
+    }
+    if (ret->renumbers && (http_header(request, MHD_HTTP_HEADER_IF_MATCH) == NULL ||
+                           http_header(request, API_FILE_HEADER) != NULL)) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "renumber=yes is for an edit of the current settings: send If-Match, and "
+            "no " API_FILE_HEADER,
+            NULL);
+        return false;
+    }
+    return comment_is_good(request, answer);
+}
+
+static void put_settings(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    struct put_arguments a,
+    const struct renumbering *plan)
+{
+    struct origin origin = { .rows = plan == NULL ? NULL : plan->target, .renumbering = plan };
+    json_t *judgement = judge(request, answer, settings, origin.rows);
+
+    if (judgement == NULL || !settings_level_allows(request, answer, settings) ||
+        !find_origin(request, answer, &origin)) {
+        /* the error is in @answer */
+    } else if (a.is_strict && origin.outdated.since > 0) {
+        refuse_outdated(answer, &origin.outdated);
+    } else if (a.is_dry_run) {
+        if (origin.rows == NULL || renumbering_try(request, answer, plan)) {
+            answer_forecast(request, answer, settings, &origin);
+        }
+    } else if (origin.rows != NULL) {
+        renumbering_apply(request, answer, plan, a.version);
+    } else if (!answer_unchanged(request, answer, &settings->value, a.version)) {
+        if (a.is_strict && origin.file[0] != '\0' && a.version == UINT64_MAX) {
+            a.version =
+                origin.outdated.in_force; /* do not overwrite a change made since the check */
+        }
+        handler_answer_change(
+            request, answer, settings_call(request, settings, a.version, &origin));
+    }
+    add_judgement(answer, judgement);
+    json_decref(judgement);
+    json_decref(origin.outdated.undoes);
+}
+
+void api_put_settings(const struct http_request *request, struct http_answer *answer)
+{
+    struct put_arguments a = { .version = UINT64_MAX };
+    struct settings_file *settings =
+        read_arguments(request, answer, &a) ? settings_read(request, answer) : NULL;
+    struct renumbering plan;
+
+    if (settings != NULL && a.renumbers) {
+        if (renumbering_plan(request, answer, settings->encoded, &plan)) {
+            put_settings(request, answer, settings, a, &plan);
+        }
+        renumbering_deinit(&plan);
+    } else if (settings != NULL) {
+        put_settings(request, answer, settings, a, NULL);
+    }
+    settings = settings_file_free(settings);
+}
+
+void api_get_settings_schema(const struct http_request *request, struct http_answer *answer)
+{
+    (void)request;
+    http_answer_json(answer, MHD_HTTP_OK, schema_of_file("network"));
+}

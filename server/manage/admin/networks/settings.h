@@ -1,0 +1,27 @@
+#ifndef SERVER_ADMIN_NETWORKS_SETTINGS_H
+#define SERVER_ADMIN_NETWORKS_SETTINGS_H
+
+#include "server/manage/admin/common/settings_body.h"
+
+/* Applies the text of the current settings again if it means other lease times today than it did to
+ * the version that stored it. Logs a failure. */
+void settings_reapply(const struct http_request *request);
+
+/* The steps of PUT /v1/settings, for a @request whose body is the text of the settings. */
+
+/* Answers like a dry run, as if the operators' reservations and blocks were those of @rows. */
+void settings_review(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct network_map *rows);
+
+/* Replaces @version. @comment counts if the request has none. */
+void settings_replace(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    uint64_t version,
+    const char *comment);
+
+#endif

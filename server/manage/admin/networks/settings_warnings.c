@@ -1,0 +1,354 @@
+#include "server/manage/admin/networks/settings_warnings.h"
+
+#include <inttypes.h>
+
+#include "base/strbuf.h"
+#include "server/config/settings_notes.h"
+#include "server/config/values.h"
+#include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/networks/link_forecast.h"
+#include "server/manage/admin/reservations/reservation_walk.h"
+#include "server/manage/admin/status/status.h"
+#include "server/services/json/member.h"
+#include "storage/settings/names.h"
+
+struct review {
+    const struct http_request *request;
+    struct http_answer *answer;
+    const struct network_map *map;  /* of the new settings */
+    const struct network_map *rows; /* see settings_warnings() */
+    json_t *warnings;               /* NULL when out of memory */
+};
+
+static void add(struct review *r, const char *kind, json_t *text_take)
+{
+    json_t *warning = json_pack("{s:s, s:o}", "kind", kind, "text", text_take);
+
+    if (json_array_append_new(r->warnings, warning) != 0) {
+        json_decref(r->warnings);
+        r->warnings = NULL;
+    }
+}
+
+static bool has_network(const struct network_map *map, const char *name)
+{
+    return network_map_by_name(map, bytes_of_text(name)) != NULL;
+}
+
+static bool has_address(const struct network_map *map, const char *network, struct ip4 address)
+{
+    const struct network *n = NULL;
+
+    return network_map_subnet_of(map, address, &n) != NULL &&
+           bytes_equal(n->name, bytes_of_text(network));
+}
+
+/* --- the nodes --- */
+
+struct node_addresses {
+    unsigned n;
+
+    struct node_address {
+        long long node;
+        struct ip4 address;
+        const char *network; /* of its link, if a current subnet of that has it; else NULL */
+    } *at;
+};
+
+/* Collects the status, and each node's cluster address and those on its links. Loop thread. */
+static bool collect_nodes(struct call *call, const struct admin_sources *sources)
+{
+    struct node_addresses *list = call->input;
+    const struct status *s = call->status = status_collect(sources, &call->arena);
+    struct ip4 a = IP4_ANY;
+    uint16_t port = 0;
+
+    if (s == NULL || call->arena.is_exhausted) {
+        call->arena.is_exhausted = true;
+        return false;
+    }
+
+    size_t n = s->members.n;
+
+    for (unsigned i = 0; i < s->networks.n; i++) {
+        n += s->networks.at[i].nodes.n;
+    }
+    list->at = arena_array(&call->arena, n + 1, sizeof *list->at);
+    for (unsigned i = 0; list->at != NULL && i < s->members.n; i++) {
+        const struct status_member *m = &s->members.at[i];
+
+        if (m->address != NULL && values_parse_endpoint(m->address, &a, &port)) {
+            list->at[list->n++] = (struct node_address){ m->node, a, NULL };
+        }
+    }
+    for (unsigned i = 0; list->at != NULL && i < s->networks.n; i++) {
+        const struct status_network *link = &s->networks.at[i];
+
+        for (unsigned k = 0; k < link->nodes.n; k++) {
+            const struct status_server *server = &link->nodes.at[k];
+
+            if (server->address != NULL && ip4_parse(server->address, &a)) {
+                bool is_inside = has_address(store_map(sources->store), link->network, a);
+
+                list->at[list->n++] =
+                    (struct node_address){ server->node, a, is_inside ? link->network : NULL };
+            }
+        }
+    }
+    return false;
+}
+
+static void check_link_names(struct review *r, const struct status *s)
+{
+    for (unsigned i = 0; i < s->networks.n; i++) {
+        const struct status_network *link = &s->networks.at[i];
+
+        if (!has_network(r->map, link->network)) {
+            add(r,
+                "link-without-network",
+                json_sprintf(
+                    "no client is served on %s: node.yaml links it to the network %s, and the "
+                    "settings have no network of this name; next step: rename it there, or import "
+                    "with --map THEIRS=%s",
+                    link->interface,
+                    link->network,
+                    link->network));
+        }
+    }
+    for (unsigned i = 0; i < s->members.n; i++) {
+        const struct status_member *m = &s->members.at[i];
+
+        for (unsigned k = 0; !m->self && k < m->links.n; k++) {
+            if (!has_network(r->map, m->links.at[k])) {
+                add(r,
+                    "link-without-network",
+                    json_sprintf(
+                        "node %lld serves no client on its link to the network %s, because the "
+                        "settings have no network of this name",
+                        m->node,
+                        m->links.at[k]));
+            }
+        }
+    }
+}
+
+/* An address that is outside the current subnets too is taken as intended. This node, @self, knows
+ * all addresses of its interfaces, and is left to check_own_links(). */
+static void check_peer_addresses(
+    struct review *r, const struct node_addresses *list, long long self)
+{
+    char text[IP4_TEXT_MAX];
+
+    for (const struct node_address *a = list->at; a < list->at + list->n; a++) {
+        if (a->node != self && a->network != NULL && has_network(r->map, a->network) &&
+            !has_address(r->map, a->network, a->address)) {
+            add(r,
+                "node-outside-network",
+                json_sprintf(
+                    "node %lld answers in the network %s from %s, which is in none of its subnets "
+                    "in these settings; without another address there it will answer only relays",
+                    a->node,
+                    a->network,
+                    ip4_format(a->address, text)));
+        }
+    }
+}
+
+static void check_dns_server(
+    struct review *r, const struct node_addresses *list, struct bytes zone, struct bytes server)
+{
+    for (unsigned i = 0; server.n == sizeof(uint32_t) && i < list->n; i++) {
+        if (ip4_equal(list->at[i].address, ip_as4(ip_of_bytes(server)))) {
+            add(r,
+                "dns-server-is-node",
+                json_sprintf(
+                    "the DNS server of %.*s is node %lld, and nodes accept no DDNS updates; unless "
+                    "another DNS server runs there, leave out server: then the nodes answer DNS",
+                    (int)zone.n,
+                    (const char *)zone.at,
+                    list->at[i].node));
+            return;
+        }
+    }
+}
+
+static bool check_nodes(struct review *r)
+{
+    static const struct call_task task = { collect_nodes, NULL };
+    static const struct node_addresses none = { .n = 0 };
+    struct call *call = handler_read(r->request, &task, &none, sizeof none, r->answer);
+    const struct names_settings *n = NULL;
+
+    if (call == NULL) {
+        return false;
+    }
+    if (!call->status->links_auto) { /* automatic links follow the settings */
+        check_link_names(r, call->status);
+    }
+    check_peer_addresses(r, call->input, call->status->node);
+    for (unsigned at = 0; (n = settings_next_names(network_map_settings(r->map), &at)) != NULL;) {
+        for (unsigned i = 0; i < n->n_servers; i++) {
+            check_dns_server(r, call->input, n->zone, n->servers[i].address);
+        }
+        check_dns_server(r, call->input, n->zone, n->reverse_server.address);
+    }
+    (void)call_free(call);
+    return true;
+}
+
+static bool check_own_links(struct review *r)
+{
+    struct link_forecast links;
+
+    if (!link_forecast_init(r->request, r->answer, &links)) {
+        return false;
+    }
+
+    json_t *misplaced = link_forecast_misplaced(&links, r->map);
+
+    for (size_t i = 0; i < json_array_size(misplaced); i++) {
+        const json_t *link = json_array_get(misplaced, i);
+
+        add(r,
+            "node-outside-network",
+            json_sprintf(
+                "this node will answer only relays on %s, and none of its clients: the interface "
+                "has no address in the subnets that the network %s has in these settings; next "
+                "step: give it one first",
+                member_text(link, "interface"),
+                member_text(link, "network")));
+    }
+    json_decref(misplaced);
+    link_forecast_deinit(&links);
+    return true;
+}
+
+/* --- reservations that were added by command --- */
+
+enum { NAMES_SHOWN = 10, NAMES_SIZE = NAMES_SHOWN * 20 };
+
+struct selection {
+    unsigned n;
+    struct strbuf names; /* the addresses or ids of the first few */
+};
+
+struct affected {
+    const struct network_map *map;
+    struct selection orphaned, unmatched;
+};
+
+static void select_one(struct selection *s, uint64_t id, struct ip4 address)
+{
+    char text[IP4_TEXT_MAX];
+
+    if (s->n++ > NAMES_SHOWN) {
+        return;
+    }
+    strbuf_separate(&s->names, ", ");
+    if (s->n > NAMES_SHOWN) {
+        strbuf_printf(&s->names, "...");
+    } else if (ip4_is_any(address)) {
+        strbuf_printf(&s->names, "%016" PRIx64, id);
+    } else {
+        strbuf_printf(&s->names, "%s", ip4_format(address, text));
+    }
+}
+
+/* A reservation without an address needs a subnet that begins where its present one does. */
+static void check_reservation(void *data, const struct reservation_copy *copy)
+{
+    const struct single_reservation *r = &copy->single;
+    struct affected *a = data;
+    bool is_by_subnet = ip4_is_any(r->value.address);
+    struct ip4 address = is_by_subnet ? r->subnet.network : r->value.address;
+    const struct network *network = NULL;
+    const struct subnet *subnet = network_map_subnet_of(a->map, address, &network);
+
+    if (r->is_ipv6_alone || r->value.is_global) {
+        return;
+    }
+    if (subnet == NULL || (is_by_subnet && !ip4_equal(subnet->prefix.network, address))) {
+        select_one(&a->orphaned, copy->id, r->value.address);
+    } else if (settings_note_is_unmatched(network, &r->value)) {
+        select_one(&a->unmatched, copy->id, r->value.address);
+    }
+}
+
+static void check_rows(struct affected *a, const struct network_map *rows)
+{
+    const struct operator_reservation *row = NULL;
+
+    for (unsigned at = 0;
+         (row = reservation_table_next(operator_reservations(rows), &at)) != NULL;) {
+        const struct placed_reservation p = reservation_place(rows, row);
+        const struct reservation_copy copy = { .id = row->id, .single = reservation_single(&p) };
+
+        check_reservation(a, &copy);
+    }
+}
+
+static bool check_reservations(struct review *r)
+{
+    char orphaned[NAMES_SIZE], unmatched[NAMES_SIZE];
+    struct affected a = {
+        .map = r->map,
+        .orphaned.names = strbuf_of(orphaned, sizeof orphaned),
+        .unmatched.names = strbuf_of(unmatched, sizeof unmatched),
+    };
+    struct reservation_scan scan = {
+        .cursor.source = RESERVATIONS_OF_COMMANDS,
+        .visit = check_reservation,
+        .data = &a,
+    };
+
+    if (r->rows != NULL) {
+        check_rows(&a, r->rows);
+    } else if (!reservations_scan(r->request, r->answer, &scan, SIZE_MAX)) {
+        return false;
+    }
+    if (a.unmatched.n > 0) {
+        add(r,
+            "reservations-unmatched",
+            json_sprintf(
+                "reservations outside the settings that match nobody with match-client-id: no: %u "
+                "(%s); next step: give each a MAC address in place of its client id, on its "
+                "client's page or with `leasehold reservation set`",
+                a.unmatched.n,
+                unmatched));
+    }
+    if (a.orphaned.n > 0) {
+        add(r,
+            "reservations-without-subnet",
+            json_sprintf(
+                "reservations that would have no subnet in these settings: %u (%s); next step: "
+                "remove them, or keep their subnet beside the new one until you have moved each, "
+                "on its client's page or with `leasehold reservation set`",
+                a.orphaned.n,
+                orphaned));
+    }
+    return true;
+}
+
+json_t *settings_warnings(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct network_map *rows)
+{
+    struct settings_document *document = NULL;
+    struct network_map *map = NULL;
+
+    if (settings_decode(settings->encoded, &document) != 0 ||
+        network_map_new(&map, document, 1) != 0) {
+        return NULL;
+    }
+
+    struct review r = { request, answer, map, rows, json_array() };
+
+    if (!check_own_links(&r) || !check_nodes(&r) || !check_reservations(&r)) {
+        json_decref(r.warnings);
+        r.warnings = NULL;
+    }
+    map = network_map_free(map);
+    return r.warnings;
+}

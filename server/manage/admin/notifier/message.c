@@ -1,0 +1,281 @@
+#include "server/manage/admin/notifier/message.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "base/strbuf.h"
+#include "server/manage/admin/common/event_text.h"
+#include "server/manage/admin/common/phrase.h"
+#include "server/manage/admin/notifier/rules.h"
+#include "server/manage/admin/status/advice.h"
+#include "server/manage/admin/status/alert_spec.h"
+#include "server/services/json/member.h"
+
+enum {
+    ALERTS_LISTED = 8, /* further ones are only counted */
+    LIST_MAX = 2500,   /* bytes of events, likewise */
+    PART_MAX = 160,
+};
+
+static const char *copy(const struct message_context *c, const char *text)
+{
+    return text[0] == '\0' ? NULL : status_text(c->arena, bytes_of_text(text));
+}
+
+static struct notification finish(
+    const struct message_context *c, const char *title, const struct strbuf *t)
+{
+    return (struct notification){
+        .cluster = copy(c, c->status->cluster),
+        .node = (uint32_t)c->status->node,
+        .title = status_print(c->arena, "%s: %s", c->status->cluster, title),
+        .text = copy(c, t->at),
+        .link = copy(c, c->link),
+    };
+}
+
+/* ---- Alerts */
+
+static const char *duration_of(int64_t ms, char out[PART_MAX])
+{
+    long long s = ms / 1000;
+
+    if (s < 120) {
+        (void)snprintf(out, PART_MAX, "%lld seconds", s);
+    } else if (s < 2 * 3600) {
+        (void)snprintf(out, PART_MAX, "%lld minutes", s / 60);
+    } else if (s < 2 * 86400) {
+        (void)snprintf(out, PART_MAX, "%lld hours", s / 3600);
+    } else {
+        (void)snprintf(out, PART_MAX, "%lld days", s / 86400);
+    }
+    return out;
+}
+
+static bool is_over(const struct schedule_item *item)
+{
+    return item->news == NEWS_RESOLVED || item->news == NEWS_MISSED;
+}
+
+static void put_headline(
+    struct strbuf *t, const struct status *status, const struct schedule_item *item)
+{
+    const struct schedule_entry *e = item->entry;
+    char duration[PART_MAX], resolved[PHRASE_MAX];
+
+    if (!is_over(item)) {
+        strbuf_printf(t, "%s%s", item->news == NEWS_REMINDER ? "Still: " : "", e->alert.title);
+        return;
+    }
+    if (item->news == NEWS_MISSED) {
+        strbuf_printf(t, "Came and went: %s", e->alert.title);
+    } else if (notify_resolved(status, &e->alert, resolved)) {
+        strbuf_printf(t, "%s", resolved);
+    } else {
+        strbuf_printf(t, "Resolved: %s", e->alert.title);
+    }
+    if (!e->is_inherited) {
+        strbuf_printf(t, ", after %s", duration_of(e->seen_ms - e->began_ms, duration));
+    }
+}
+
+/* Names the host that the alert is about, or else the sender's, and says since when it lasts. */
+static void put_origin(
+    struct strbuf *t, const struct message_context *c, const struct schedule_entry *e)
+{
+    const struct notify_alert *a = &e->alert;
+    const long long node = a->node == 0 ? c->status->node : a->node;
+    const char *host = advice_host(c->status, c->arena, node);
+    /* A node without quorum is the survivor, and must not be taken for the host that failed. */
+    const bool is_observer = a->node == 0 || alert_kind_named(a->kind) == ALERT_IS_NO_MAJORITY;
+
+    strbuf_printf(t, "%s %s", is_observer ? "Seen by" : "About", host == NULL ? "a node" : host);
+    if (a->since_ms != 0 || !e->is_inherited) {
+        const bool is_again = schedule_is_open(e) ? e->has_returned : e->n_episodes > 0;
+
+        strbuf_printf(t, ", %ssince ", is_again ? "again " : "");
+        advice_put_time(
+            t,
+            c->status,
+            a->since_ms != 0 ? a->since_ms : a->found_ms - (e->seen_ms - e->began_ms),
+            a->found_ms);
+    }
+    strbuf_printf(t, ".\n");
+}
+
+static void put_alerts(
+    struct strbuf *t, const struct message_context *c, const struct schedule_batch *batch)
+{
+    const struct schedule_entry *first = batch->items[0].entry;
+    const bool is_open = !is_over(&batch->items[0]);
+
+    strbuf_printf(t, "%s\n", is_open ? first->alert.effect : c->status->verdict.clients);
+    if (is_open) {
+        put_origin(t, c, first);
+        strbuf_printf(t, "%s\n", first->alert.step);
+    }
+    for (unsigned i = 1; i < batch->n && i < ALERTS_LISTED; i++) {
+        strbuf_printf(t, "%s", i == 1 ? "\n" : "");
+        put_headline(t, c->status, &batch->items[i]);
+        strbuf_printf(t, ".\n");
+    }
+    if (batch->n > ALERTS_LISTED) {
+        strbuf_printf(t, "And %u more.\n", batch->n - ALERTS_LISTED);
+    }
+    if (is_open && c->link[0] == '\0') {
+        strbuf_printf(t, "\nMore: `leasehold status`\n");
+    }
+}
+
+struct notification message_of_alerts(
+    const struct message_context *c, const struct schedule_batch *batch)
+{
+    struct notification_item *items = arena_array(c->arena, batch->n, sizeof *items);
+    char title_buffer[NOTIFICATION_TEXT_MAX], text_buffer[NOTIFICATION_TEXT_MAX];
+    struct strbuf title = strbuf_of(title_buffer, sizeof title_buffer);
+    struct strbuf text = strbuf_of(text_buffer, sizeof text_buffer);
+
+    put_headline(&title, c->status, &batch->items[0]);
+    if (batch->n > 1) {
+        strbuf_printf(&title, " (and %u more)", batch->n - 1);
+    }
+    put_alerts(&text, c, batch);
+
+    struct notification n = finish(c, title.at, &text);
+
+    n.severity = batch->is_critical          ? NOTIFICATION_CRITICAL
+                 : is_over(&batch->items[0]) ? NOTIFICATION_INFO
+                                             : NOTIFICATION_WARNING;
+    for (n.items = items; items != NULL && n.n_items < batch->n; n.n_items++) {
+        const struct notify_alert *a = &batch->items[n.n_items].entry->alert;
+
+        items[n.n_items] = (struct notification_item){
+            .kind = copy(c, a->kind),
+            .state =
+                is_over(&batch->items[n.n_items]) ? NOTIFICATION_RESOLVED : NOTIFICATION_FIRING,
+            .node = a->node,
+            .network = copy(c, a->network),
+            .subject = copy(c, a->subject),
+        };
+    }
+    return n;
+}
+
+/* ---- Events */
+
+static bool is_new_client(const json_t *event)
+{
+    return strcmp(member_text(event, "kind"), "new-client") == 0;
+}
+
+/* Returns true if @key, or the key whose former value it has, is in the NULL-terminated @keys. */
+static bool is_one_of(const char *key, const char *const *keys)
+{
+    static const char former[] = "former-";
+
+    key += strncmp(key, former, strlen(former)) == 0 ? strlen(former) : 0;
+    while (*keys != NULL && strcmp(*keys, key) != 0) {
+        keys++;
+    }
+    return *keys != NULL;
+}
+
+/* Quotes what clients and people have written, and any other value with markup of a chat. */
+static void quote_values(json_t *values)
+{
+    static const char *const names[] = { "name", "hostname", "got", NULL };
+    static const char *const texts[] = { "author", "comment", "label",  "file",
+                                         "token",  "tags",    "fields", NULL };
+    char quoted[NOTIFICATION_QUOTED_TEXT_MAX];
+
+    for (void *i = json_object_iter(values); i != NULL; i = json_object_iter_next(values, i)) {
+        const char *key = json_object_iter_key(i);
+        const char *text = member_text(values, key);
+        bool has_markup = strpbrk(text, "@[<`*~\n") != NULL || strstr(text, "://") != NULL;
+
+        if (text[0] != '\0' && is_one_of(key, names)) {
+            (void)json_string_set(
+                json_object_iter_value(i), notification_quote(bytes_of_text(text), quoted));
+        } else if (has_markup || (text[0] != '\0' && is_one_of(key, texts))) {
+            (void)json_string_set(
+                json_object_iter_value(i), notification_quote_text(bytes_of_text(text), quoted));
+        }
+    }
+}
+
+static void put_event(struct strbuf *t, const json_t *event)
+{
+    json_t *values = json_deep_copy(event);
+    char line[PHRASE_MAX];
+
+    quote_values(values);
+    if (is_new_client(event)) {
+        strbuf_printf(
+            t,
+            "%s\n",
+            phrase_write(
+                "New client in {network}: [{name}, ]{address}[, MAC address {hw_address}][ "
+                "({vendor})].",
+                values,
+                line));
+    } else {
+        json_t *sentence = event_sentence(values);
+
+        strbuf_printf(t, "%s\n", sentence == NULL ? "" : json_string_value(sentence));
+        json_decref(sentence);
+    }
+    json_decref(values);
+}
+
+static struct notification_item item_of_event(const struct message_context *c, const json_t *event)
+{
+    const char *name = member_text(event, "name");
+
+    return (struct notification_item){
+        .kind = copy(c, member_text(event, "kind")),
+        .state = NOTIFICATION_EVENT,
+        .node = (uint32_t)member_number(event, "node"),
+        .network = copy(c, member_text(event, "network")),
+        .mac = copy(c, member_text(event, "hw_address")),
+        .address = copy(c, member_text(event, "address")),
+        .name = copy(c, name[0] != '\0' ? name : member_text(event, "hostname")),
+        .vendor = copy(c, member_text(event, "vendor")),
+    };
+}
+
+struct notification message_of_events(
+    const struct message_context *c, const json_t *events, uint64_t n_total, bool are_clients)
+{
+    struct notification_item *items = arena_array(c->arena, json_array_size(events), sizeof *items);
+    const json_t *first = json_array_get(events, 0);
+    char title_buffer[NOTIFICATION_TEXT_MAX], text_buffer[NOTIFICATION_TEXT_MAX];
+    struct strbuf title = strbuf_of(title_buffer, sizeof title_buffer);
+    struct strbuf text = strbuf_of(text_buffer, sizeof text_buffer);
+    unsigned n_listed = 0;
+
+    for (; items != NULL && n_listed < json_array_size(events) && text.n < LIST_MAX; n_listed++) {
+        const json_t *event = json_array_get(events, n_listed);
+
+        put_event(&text, event);
+        items[n_listed] = item_of_event(c, event);
+    }
+    if (n_total > n_listed) {
+        strbuf_printf(&text, "And %llu more.\n", (unsigned long long)(n_total - n_listed));
+    }
+    if (n_total > 1) {
+        strbuf_printf(
+            &title, "%llu %s", (unsigned long long)n_total, are_clients ? "new clients" : "events");
+    } else if (are_clients) {
+        strbuf_printf(&title, "New client in %s", member_text(first, "network"));
+    } else {
+        strbuf_printf(&title, "Event %s", member_text(first, "kind"));
+    }
+
+    struct notification n = finish(c, title.at, &text);
+
+    n.severity = NOTIFICATION_INFO;
+    n.items = items;
+    n.n_items = n_listed;
+    return n;
+}

@@ -1,0 +1,127 @@
+#include "server/manage/admin/notifier/rules.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/hash.h"
+#include "server/config/values.h"
+#include "server/manage/admin/status/alert_list.h"
+#include "server/manage/admin/status/verdict.h"
+
+_Static_assert(SCHEDULE_ALERTS_MAX >= ALERT_SEVERITIES * (ALERTS_MAX + 1), "all alerts fit");
+
+static const char *text_of(const char *text)
+{
+    return text == NULL ? "" : text;
+}
+
+/* Hashes what identifies an alert on all nodes. It uses the id, not the kind, so that a pool that
+ * was nearly full and is full now has one alert that has become critical. */
+static uint32_t key_of(const struct status_alert *a, unsigned identity)
+{
+    char text[512];
+
+    (void)snprintf(
+        text,
+        sizeof text,
+        "%s %lld %s %s",
+        (identity & ALERT_BY_KIND) != 0 ? a->kind : a->id,
+        (identity & ALERT_ANY_NODE) != 0 ? 0 : a->node,
+        text_of(a->network),
+        (identity & ALERT_ANY_SUBJECT) != 0 ? "" : text_of(a->subject));
+    return (uint32_t)hash64(bytes_of_text(text), 0);
+}
+
+static int64_t delay_of(
+    const struct status *status, const struct notify_alert *a, enum alert_delay delay)
+{
+    const struct status_member *member = status_member_of(status, a->node);
+    bool has_left = member != NULL && (member->leaving || member->draining);
+
+    if (delay == ALERT_DELAY_NO_QUORUM) {
+        return NOTIFY_NO_QUORUM_MS;
+    }
+    if (delay == ALERT_DELAY_SETUP) {
+        return NOTIFY_SETUP_MS;
+    }
+    if (delay == ALERT_DELAY_PLANNED || (delay == ALERT_DELAY_PLANNED_IF_LEFT && has_left)) {
+        return NOTIFY_PLANNED_MS;
+    }
+    return a->is_critical ? NOTIFY_CRITICAL_MS : NOTIFY_WARNING_MS;
+}
+
+void notify_convert(
+    const struct status *status,
+    const struct status_alert *a,
+    struct instant now,
+    struct notify_alert *ret)
+{
+    const struct alert_spec *spec = alert_spec(alert_kind_named(a->kind));
+    struct instant since;
+
+    *ret = (struct notify_alert){
+        .key = key_of(a, spec->identity),
+        .is_critical = strcmp(a->severity, "critical") == 0,
+        .is_inhibited = spec->needs_quorum && !status->majority,
+        .node = a->node < 0 ? 0 : (uint32_t)a->node,
+        .found_ms = now.ms,
+    };
+    ret->variant = (spec->identity & ALERT_ANY_NODE) != 0 ? ret->node : 0;
+    ret->delay_ms = delay_of(status, ret, spec->delay);
+    (void)snprintf(ret->kind, sizeof ret->kind, "%s", a->kind);
+    (void)snprintf(ret->network, sizeof ret->network, "%s", text_of(a->network));
+    (void)snprintf(ret->subject, sizeof ret->subject, "%s", text_of(a->subject));
+    (void)snprintf(ret->title, sizeof ret->title, "%s", text_of(a->title));
+    (void)snprintf(ret->effect, sizeof ret->effect, "%s", text_of(a->effect));
+    (void)snprintf(
+        ret->step, sizeof ret->step, "%s", a->steps.n == 0 ? "" : text_of(a->steps.at[0]));
+    if (a->since != NULL && values_parse_time(a->since, &since)) {
+        ret->since_ms = since.ms;
+    }
+}
+
+void notify_find_alerts(
+    struct status *status, struct arena *arena, struct instant now, struct notify_alerts *ret)
+{
+    verdict_judge(status, arena, now);
+    ret->n = 0;
+    for (unsigned i = 0; i < status->alerts.n; i++) {
+        unsigned same = 0;
+
+        notify_convert(status, &status->alerts.at[i], now, &ret->at[ret->n]);
+        while (ret->at[same].key != ret->at[ret->n].key) {
+            same++;
+        }
+        ret->n += same == ret->n; /* of equal keys the first stays: critical ones come first */
+    }
+}
+
+unsigned notify_select_alerts(
+    const struct notify_alerts *all,
+    const struct node_receiver *r,
+    const struct notify_alert *out[SCHEDULE_ALERTS_MAX])
+{
+    unsigned n = 0;
+
+    for (const struct notify_alert *a = all->at; a < all->at + all->n; a++) {
+        bool is_own_failure = alert_spec(alert_kind_named(a->kind))->is_about_receiver &&
+                              strcmp(a->subject, node_text(r->label)) == 0;
+
+        if (!is_own_failure && (a->is_critical || r->only != RECEIVER_ONLY_CRITICAL)) {
+            out[n++] = a;
+        }
+    }
+    return n;
+}
+
+bool notify_resolved(
+    const struct status *status, const struct notify_alert *a, char out[PHRASE_MAX])
+{
+    const struct status_member *member = status_member_of(status, a->node);
+    json_t *values = json_pack(
+        "{s:I, s:b}", "node", (json_int_t)a->node, "reachable", member != NULL && member->fresh);
+
+    (void)phrase_write(text_of(alert_spec(alert_kind_named(a->kind))->resolved), values, out);
+    json_decref(values);
+    return out[0] != '\0';
+}

@@ -1,0 +1,95 @@
+#include "server/manage/admin/notifier/saved.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/log.h"
+#include "replication/dir_file.h"
+#include "server/services/json/member.h"
+#include "server/services/json/rows.h"
+
+static const char file_name[] = "notified";
+
+static void restore(struct schedule *s, const json_t *row)
+{
+    struct notify_alert a = {
+        .key = (uint32_t)member_number(row, "key"),
+        .node = (uint32_t)member_number(row, "node"),
+    };
+
+    /* A file of version 0.5 has no variant. */
+    a.variant =
+        json_object_get(row, "variant") == NULL ? a.node : (uint32_t)member_number(row, "variant");
+    (void)snprintf(a.kind, sizeof a.kind, "%s", member_text(row, "kind"));
+    (void)snprintf(a.network, sizeof a.network, "%s", member_text(row, "network"));
+    (void)snprintf(a.subject, sizeof a.subject, "%s", member_text(row, "subject"));
+    (void)snprintf(a.title, sizeof a.title, "%s", member_text(row, "title"));
+    schedule_restore(s, &a, (uint64_t)member_number(row, "counter"));
+}
+
+void saved_read(const char *dir, struct schedule *schedules, unsigned n)
+{
+    char path[PATH_MAX];
+    json_t *list = dir_path(dir, file_name, path) ? json_load_file(path, 0, NULL) : NULL;
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *row = json_array_get(list, i);
+
+        for (struct schedule *s = schedules; s < schedules + n; s++) {
+            if (s->receiver == member_number(row, "receiver")) {
+                restore(s, row);
+            }
+        }
+    }
+    json_decref(list);
+}
+
+static json_t *row_of(const struct schedule *s, const struct schedule_entry *e)
+{
+    /* clang-format off */
+    return json_pack(
+        "{s:I, s:I, s:I, s:I, s:I, s:o, s:o, s:o, s:o}",
+        "receiver", (json_int_t)s->receiver,
+        "key", (json_int_t)e->alert.key,
+        "variant", (json_int_t)e->told_variant,
+        "counter", (json_int_t)e->counter,
+        "node", (json_int_t)e->alert.node,
+        "kind", rows_text(e->alert.kind),
+        "network", rows_text(e->alert.network),
+        "subject", rows_text(e->alert.subject),
+        "title", rows_text(e->alert.title));
+    /* clang-format on */
+}
+
+void saved_write(const char *dir, struct schedule *schedules, unsigned n)
+{
+    bool has_changed = false;
+
+    for (struct schedule *s = schedules; s < schedules + n; s++) {
+        has_changed = has_changed || s->has_changed;
+        s->has_changed = false;
+    }
+    if (!has_changed) {
+        return;
+    }
+
+    json_t *list = json_array();
+
+    for (const struct schedule *s = schedules; s < schedules + n; s++) {
+        for (unsigned i = 0; i < s->n; i++) {
+            if (schedule_is_open(&s->entries[i])) {
+                (void)json_array_append_new(list, row_of(s, &s->entries[i]));
+            }
+        }
+    }
+
+    char *text = json_dumps(list, JSON_COMPACT);
+
+    if (text == NULL || !dir_replace(dir, file_name, text, strlen(text))) {
+        log_warning("notified-not-saved", "reason=\"%s\"", strerror(errno));
+    }
+    free(text);
+    json_decref(list);
+}

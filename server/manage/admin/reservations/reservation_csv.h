@@ -1,0 +1,61 @@
+#ifndef SERVER_ADMIN_RESERVATIONS_RESERVATION_CSV_H
+#define SERVER_ADMIN_RESERVATIONS_RESERVATION_CSV_H
+
+#include <jansson.h>
+
+#include "server/manage/admin/reservations/csv_read.h"
+
+/*
+ * Converts the rows of a CSV file to reservations in JSON (reservation_json.h).
+ *
+ * The file is Leasehold's own export, or comes from a spreadsheet. The header is the first row that
+ * has a client identifier column and one more known column. It also determines the separator.
+ */
+enum { RESERVATION_CSV_TITLE_MAX = 100 }; /* rows allowed before the header */
+
+/* The `subnet` value of an IPv6-only reservation, which may have no address that shows its
+ * family. */
+#define RESERVATION_CSV_IPV6 "ipv6"
+
+/* The `subnet` value of a global reservation. */
+#define RESERVATION_CSV_EVERYWHERE "everywhere"
+
+/* Returns the heading of @column in the export, which is a key of a reservation, or NULL after the
+ * last. */
+const char *reservation_csv_heading(unsigned column);
+
+struct reservation_csv {
+    struct csv_reader reader;
+    struct csv_record header;
+    /* for each header cell; NULL: ignored */
+    const struct reservation_column *columns[CSV_CELLS_MAX];
+};
+
+/* Returns true if @text, in any encoding that extends ASCII, has such a header. */
+bool reservation_csv_has_header(struct bytes text);
+
+/* Finds the header of @text, which is UTF-8 and borrowed. Appends a message to the array @notes for
+ * everything that is ignored. Returns NULL, or an error message as a JSON string. */
+json_t *reservation_csv_begin(struct reservation_csv *csv, struct bytes text, json_t *notes);
+
+/* Returns true if the file has a column for @key, so that an empty cell there means "none". */
+bool reservation_csv_has_column(const struct reservation_csv *csv, const char *key);
+
+/* Returns true if the file has the columns that only an export has. */
+bool reservation_csv_is_export(const struct reservation_csv *csv);
+
+struct reservation_csv_row {
+    unsigned line;
+    json_t *fields; /* the cells that are not empty; owned by the caller; NULL when out of memory */
+    json_t *fault;  /* owned by the caller; an error message, or NULL */
+};
+
+/* Parses the next row, skipping empty rows, comments and repeated headers. Returns false at the
+ * end. */
+bool reservation_csv_next(struct reservation_csv *csv, struct reservation_csv_row *ret_row);
+
+/* A CSV file has the same columns for all kinds of reservations. Returns a copy of a row's @fields
+ * with the keys that apply to its kind, or NULL when out of memory. */
+json_t *reservation_csv_keys(json_t *fields);
+
+#endif

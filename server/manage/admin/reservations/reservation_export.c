@@ -1,0 +1,136 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/config/values.h"
+#include "server/manage/admin/reservations/reservation_csv_write.h"
+#include "server/manage/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_walk.h"
+
+/* /v1/reservations:export: lists the reservations without loss, in the form of network.yaml. */
+
+enum { PAGE_ROWS = 1000 };
+
+/* Parses the `next` of a page: the version of the settings, the source and the place in it. */
+static bool parse_cursor(const char *text, struct reservation_scan *scan)
+{
+    char copy[48];
+    char *rest = copy;
+    uint64_t numbers[3] = { 0 };
+    bool is_good = (size_t)snprintf(copy, sizeof copy, "%s", text) < sizeof copy;
+
+    for (unsigned i = 0; i < 3 && is_good; i++) {
+        is_good = rest != NULL && values_parse_number(strsep(&rest, "-"), UINT32_MAX, &numbers[i]);
+    }
+    scan->version = numbers[0];
+    scan->cursor = (struct reservation_cursor){ (uint32_t)numbers[1], (uint32_t)numbers[2] };
+    return is_good && rest == NULL && scan->cursor.source < RESERVATIONS_END;
+}
+
+static json_t *cursor_json(const struct reservation_scan *s)
+{
+    return s->cursor.source == RESERVATIONS_END
+               ? json_null()
+               : json_sprintf("%" PRIu64 "-%u-%u", s->version, s->cursor.source, s->cursor.from);
+}
+
+static json_t *hex_json(struct bytes octets)
+{
+    size_t size = 2 * octets.n + 1;
+    char *hex = malloc(size);
+    json_t *json = hex == NULL ? NULL : json_string(bytes_format_hex(octets, 0, hex, size));
+
+    free(hex);
+    return json;
+}
+
+struct page {
+    json_t *rows; /* becomes NULL when out of memory */
+    FILE *csv;    /* the same rows, or NULL if they are not wanted as CSV */
+    bool is_for_spreadsheet;
+};
+
+static void add_row(void *data, const struct reservation_copy *r)
+{
+    struct page *page = data;
+    json_t *row = json_pack(
+        "{s:o, s:o, s:o}",
+        "id",
+        r->id == 0 ? json_null() : json_sprintf("%016" PRIx64, r->id),
+        "reservation",
+        reservation_to_json(&r->single),
+        "encoded",
+        hex_json(r->encoded));
+
+    if (json_array_append_new(page->rows, row) != 0 ||
+        (page->csv != NULL &&
+         !reservation_csv_write(page->csv, &r->single, page->is_for_spreadsheet))) {
+        json_decref(page->rows);
+        page->rows = NULL;
+    }
+}
+
+static void answer_page(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct reservation_scan scan,
+    bool wants_csv,
+    bool is_for_spreadsheet)
+{
+    char *csv = NULL;
+    size_t n = 0;
+    struct page page = { json_array(),
+                         wants_csv ? open_memstream(&csv, &n) : NULL,
+                         is_for_spreadsheet };
+
+    if (page.csv != NULL && http_argument(request, "after") == NULL) {
+        reservation_csv_write_header(page.csv);
+    }
+    scan.visit = add_row;
+    scan.data = &page;
+
+    const bool is_read = reservations_scan(request, answer, &scan, PAGE_ROWS);
+    const bool is_whole = page.csv != NULL ? fclose(page.csv) == 0 : !wants_csv;
+
+    if (is_read) {
+        http_answer_json(
+            answer,
+            MHD_HTTP_OK,
+            json_pack(
+                "{s:o, s:O, s:s*}",
+                "next",
+                cursor_json(&scan),
+                "reservations",
+                is_whole ? page.rows : NULL,
+                "csv",
+                csv));
+    }
+    json_decref(page.rows);
+    free(csv);
+}
+
+void api_export_reservations(const struct http_request *request, struct http_answer *answer)
+{
+    const char *after = http_argument(request, "after");
+    struct reservation_scan scan = { .version = 0 };
+    bool only_added = false;
+    bool wants_csv = false, is_for_spreadsheet = false;
+
+    if (!handler_read_flag(request, answer, "added", &only_added) ||
+        !handler_read_flag(request, answer, "csv", &wants_csv) ||
+        !handler_read_flag(request, answer, "spreadsheet", &is_for_spreadsheet)) {
+        return;
+    }
+    scan.cursor.source = only_added ? RESERVATIONS_OF_COMMANDS : RESERVATIONS_OF_SETTINGS;
+    if (after != NULL && !parse_cursor(after, &scan)) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "after: expected the next of a page", NULL);
+        return;
+    }
+    if (query_gate_enter(request->gate) != 0) {
+        handler_query_error(answer, ROWS_BUSY, NULL);
+        return;
+    }
+    answer_page(request, answer, scan, wants_csv || is_for_spreadsheet, is_for_spreadsheet);
+    query_gate_leave(request->gate);
+}

@@ -1,0 +1,90 @@
+#include "server/manage/admin/reservations/reservation_merge.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/manage/admin/reservations/csv_damage.h"
+#include "server/manage/admin/reservations/reservation_csv_write.h"
+#include "server/services/json/member.h"
+
+/* A row without address and subnet leaves the reservation where it is. */
+static bool keep_place(const struct single_reservation *stored, json_t *cells, json_t *fields)
+{
+    char prefix[IP4_PREFIX_TEXT_MAX];
+    const char *subnet = stored->value.is_global ? RESERVATION_CSV_EVERYWHERE
+                         : stored->is_ipv6_alone ? RESERVATION_CSV_IPV6
+                                                 : ip4_prefix_format(stored->subnet, prefix);
+    json_t *place =
+        json_pack("{s:s, s:O*}", "subnet", subnet, "network", json_object_get(cells, "network"));
+    const bool is_kept = json_object_update_missing(fields, place) == 0;
+
+    json_decref(place);
+    return is_kept;
+}
+
+static bool is_place(const char *key)
+{
+    return strcmp(key, "subnet") == 0 || strcmp(key, "network") == 0;
+}
+
+bool reservation_merge(
+    const struct reservation_csv *csv, const struct single_reservation *stored, json_t *fields)
+{
+    json_t *cells = reservation_csv_cells(stored);
+    bool is_merged = cells != NULL && keep_place(stored, cells, fields);
+    const char *key = NULL;
+    json_t *old = NULL;
+
+    json_object_foreach(cells, key, old)
+    {
+        const bool is_unsaid =
+            json_object_get(fields, key) == NULL && !reservation_csv_has_column(csv, key);
+        const bool is_worn =
+            json_is_string(old) && csv_is_worn(member_text(fields, key), json_string_value(old));
+
+        if (!is_place(key) && (is_unsaid || is_worn)) {
+            is_merged = json_object_set(fields, key, old) == 0 && is_merged;
+        }
+    }
+    json_decref(cells);
+    return is_merged;
+}
+
+static bool add_difference(json_t *list, const char *key, const json_t *was, const json_t *is)
+{
+    if (was == is || json_equal(was, is)) {
+        return true;
+    }
+
+    char *old = reservation_csv_text(was);
+    char *new = reservation_csv_text(is);
+    const bool is_added =
+        json_array_append_new(
+            list, json_pack("{s:s, s:s, s:s}", "field", key, "old", old, "new", new)) == 0;
+
+    free(old);
+    free(new);
+    return is_added;
+}
+
+json_t *reservation_differences(
+    const struct single_reservation *before, const struct single_reservation *after)
+{
+    json_t *was = reservation_csv_cells(before);
+    json_t *is = reservation_csv_cells(after);
+    json_t *list = json_array();
+    bool is_whole = was != NULL && is != NULL;
+
+    for (unsigned i = 0; is_whole && reservation_csv_heading(i) != NULL; i++) {
+        const char *key = reservation_csv_heading(i);
+
+        is_whole = add_difference(list, key, json_object_get(was, key), json_object_get(is, key));
+    }
+    json_decref(was);
+    json_decref(is);
+    if (!is_whole) {
+        json_decref(list);
+        return NULL;
+    }
+    return list;
+}

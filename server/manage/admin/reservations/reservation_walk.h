@@ -1,0 +1,79 @@
+#ifndef SERVER_ADMIN_RESERVATIONS_RESERVATION_WALK_H
+#define SERVER_ADMIN_RESERVATIONS_RESERVATION_WALK_H
+
+#include "server/config/settings_reservation.h"
+#include "server/manage/admin/common/handler.h"
+
+/*
+ * Iterates over all reservations exactly as they are stored: those of the settings, and then those
+ * that were added by command.
+ *
+ * An added reservation keeps its place, so a walk in several steps misses none that exists
+ * throughout. A place among those of the settings is valid for one version of them.
+ */
+enum reservation_source { RESERVATIONS_OF_SETTINGS, RESERVATIONS_OF_COMMANDS, RESERVATIONS_END };
+
+/* Where a walk continues. All zero is the start. */
+struct reservation_cursor {
+    uint32_t source; /* enum reservation_source */
+    uint32_t from;
+};
+
+/* --- on the loop thread --- */
+
+/* A reservation in a network map, which owns all of it. */
+struct placed_reservation {
+    const struct reservation *value;
+    const struct network *network;          /* NULL: global */
+    const struct subnet *subnet;            /* NULL: global, or for IPv6 only */
+    const struct operator_reservation *row; /* NULL: it is in the settings */
+    const struct network_map *map;
+};
+
+struct placed_reservation reservation_place(
+    const struct network_map *map, const struct operator_reservation *row);
+
+/* Returns @p in the form that names its own subnet or network. It borrows from the map. */
+struct single_reservation reservation_single(const struct placed_reservation *p);
+
+/* Returns the id of @p in the view `reservations`, or 0 when out of memory. */
+uint64_t reservation_view_id(const struct placed_reservation *p);
+
+/* Returns the place of @value, which is a reservation of the settings in @map. */
+struct placed_reservation reservation_place_in_settings(
+    const struct network_map *map, const struct reservation *value);
+
+/* Calls @visit for the reservations from @cursor on, until it returns false, and advances @cursor
+ * beyond the last one visited. */
+void reservations_walk(
+    const struct network_map *map,
+    struct reservation_cursor *cursor,
+    bool (*visit)(void *data, const struct placed_reservation *p),
+    void *data);
+
+/* --- on an HTTP thread --- */
+
+struct reservation_copy {
+    uint64_t id;      /* 0: it is in the settings */
+    uint64_t view_id; /* as in the view `reservations` */
+    uint64_t version; /* likewise, but 0 in the settings: the scan has their version */
+    struct single_reservation single;
+    struct bytes encoded; /* of single.value */
+};
+
+struct reservation_scan {
+    struct reservation_cursor cursor;
+    uint64_t version; /* of the settings that the cursor belongs to; 0 at the start */
+    void (*visit)(void *data, const struct reservation_copy *copy); /* may not keep it */
+    void *data;
+};
+
+/* Visits up to @limit more reservations, which it fetches from the loop thread in small batches.
+ * Returns false with @answer filled in; that is 409 if new settings have outdated the cursor. */
+bool reservations_scan(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct reservation_scan *scan,
+    size_t limit);
+
+#endif

@@ -1,0 +1,231 @@
+#include "server/manage/admin/reservations/reservation_yaml.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/reader.h"
+#include "proto/dhcp/message.h"
+#include "proto/dhcp/option.h"
+#include "server/config/yaml_out.h"
+#include "server/manage/admin/reservations/reservation_json.h"
+#include "storage/settings/client_identity.h"
+
+/* --- values --- */
+
+static void write_value(struct yaml_out *y, json_t *value)
+{
+    const char *key = NULL;
+    json_t *member = NULL;
+    char number[24];
+
+    if (json_is_object(value)) {
+        yaml_out_map(y, YAML_OUT_FLOW);
+        json_object_foreach(value, key, member)
+        {
+            yaml_out_text(y, key);
+            write_value(y, member);
+        }
+        yaml_out_map_end(y);
+    } else if (json_is_array(value)) {
+        yaml_out_list(y, YAML_OUT_FLOW);
+        for (size_t i = 0; i < json_array_size(value); i++) {
+            write_value(y, json_array_get(value, i));
+        }
+        yaml_out_list_end(y);
+    } else {
+        (void)snprintf(number, sizeof number, "%lld", (long long)json_integer_value(value));
+        yaml_out_text(y, json_is_integer(value) ? number : json_string_value(value));
+    }
+}
+
+/* Returns a malloc()ed line, or NULL. It is written as the item of a list, because a text alone
+ * would be followed by the mark for the end of a document. */
+static char *line_of(json_t *value)
+{
+    struct yaml_out *y = yaml_out_new_unwrapped();
+    char *list = NULL;
+
+    if (y != NULL) {
+        yaml_out_list(y, YAML_OUT_FLOW);
+        write_value(y, value);
+        yaml_out_list_end(y);
+        list = yaml_out_end(y);
+    }
+
+    char *line = list == NULL ? NULL : strndup(list + 1, strlen(list) - strlen("[]\n"));
+
+    free(list);
+    (void)yaml_out_free(y);
+    return line;
+}
+
+/* Returns @o as people write it, or NULL if it has to stay in hex. */
+static json_t *readable_option(const struct option_value *o, const struct option_spec *spec)
+{
+    struct reader r = reader_of(o->value);
+    char text[IP4_TEXT_MAX];
+
+    if (spec == NULL || option_by_name(spec->name) != spec || o->forced) {
+        return NULL;
+    }
+    if (o->withheld) {
+        return json_pack("{s:s}", "send", "no");
+    }
+    if (spec->type != OPTION_TYPE_IP4_LIST || o->value.n == 0 ||
+        o->value.n % sizeof(uint32_t) != 0) {
+        return NULL;
+    }
+
+    json_t *list = json_array();
+
+    while (r.rest.n > 0) {
+        (void)json_array_append_new(list, json_string(ip4_format(ip4_of(reader_u32(&r)), text)));
+    }
+    return list;
+}
+
+/* A name could also mean the option of DHCPv6, so a reservation for both families keeps codes. */
+static void name_options(json_t *options, const struct reservation *r)
+{
+    for (unsigned i = 0; !reservation_has_ipv6(r) && i < r->options.n; i++) {
+        const struct option_spec *spec = option_spec(r->options.at[i].code);
+        json_t *readable = readable_option(&r->options.at[i], spec);
+        char key[sizeof "option-65535"];
+
+        (void)snprintf(key, sizeof key, "option-%u", r->options.at[i].code);
+        if (readable != NULL && json_object_set_new(options, spec->name, readable) == 0) {
+            (void)json_object_del(options, key);
+        }
+    }
+}
+
+/* Returns the keys that @r has in its list, or NULL when out of memory. */
+static json_t *keys_of(const struct single_reservation *r, bool is_literal)
+{
+    json_t *keys = reservation_to_json(r);
+
+    (void)json_object_del(keys, "subnet");
+    (void)json_object_del(keys, "network");
+    if (r->value.hw_type == HARDWARE_ETHERNET) {
+        (void)json_object_del(keys, "hw-type");
+    }
+    if (!is_literal) {
+        name_options(json_object_get(keys, "options"), &r->value);
+    }
+    return keys;
+}
+
+char *reservation_yaml(const struct single_reservation *r, bool is_literal)
+{
+    json_t *keys = keys_of(r, is_literal);
+    char *line = keys == NULL ? NULL : line_of(keys);
+
+    json_decref(keys);
+    return line;
+}
+
+/* --- edits --- */
+
+struct mapping {
+    struct yaml_splice *splice;
+    int node;
+    const char *(*spell)(const struct mapping *m, const char *key); /* the key as the text has it */
+};
+
+/* In the list of a network's `ipv6`, `address` means the same as `address6`. */
+static const char *spell_key6(const struct mapping *m, const char *key)
+{
+    const bool is_short =
+        strcmp(key, "address6") == 0 && yaml_splice_find(m->splice, m->node, "address") != 0;
+
+    return is_short ? "address" : key;
+}
+
+static bool edit_keys(const struct mapping *m, json_t *former, json_t *keys)
+{
+    const char *key = NULL;
+    json_t *value = NULL;
+
+    json_object_foreach(former, key, value)
+    {
+        if (json_object_get(keys, key) == NULL) {
+            yaml_splice_set(m->splice, m->node, m->spell == NULL ? key : m->spell(m, key), NULL);
+        }
+    }
+    json_object_foreach(keys, key, value)
+    {
+        if (json_equal(value, json_object_get(former, key))) {
+            continue;
+        }
+
+        char *line = line_of(value);
+
+        if (line == NULL) {
+            return false;
+        }
+        yaml_splice_set(m->splice, m->node, m->spell == NULL ? key : m->spell(m, key), line);
+        free(line);
+    }
+    return true;
+}
+
+/* Returns true if @node has each option of @former that @options lacks or changes, by that key. */
+static bool has_keys(const struct mapping *m, json_t *former, json_t *options)
+{
+    const char *key = NULL;
+    json_t *value = NULL;
+    bool has_all = m->node != 0 && options != NULL;
+
+    json_object_foreach(former, key, value)
+    {
+        has_all = has_all && (json_equal(value, json_object_get(options, key)) ||
+                              yaml_splice_find(m->splice, m->node, key) != 0);
+    }
+    return has_all;
+}
+
+/* Edits single options where that is possible, and then takes them out of @former and @keys. */
+static bool edit_options(const struct mapping *item, bool has_ipv6, json_t *former, json_t *keys)
+{
+    const struct mapping m = { item->splice,
+                               yaml_splice_find(item->splice, item->node, "options"),
+                               NULL };
+    json_t *old = json_object_get(former, "options");
+    json_t *options = json_object_get(keys, "options");
+    json_t *old6 = json_object_get(former, "options6");
+    json_t *options6 = json_object_get(keys, "options6");
+
+    if (!has_ipv6 && has_keys(&m, old, options)) {
+        const bool is_done = edit_keys(&m, old, options);
+
+        (void)json_object_del(former, "options");
+        (void)json_object_del(keys, "options");
+        return is_done;
+    }
+    if ((old == options || json_equal(old, options)) &&
+        (old6 == options6 || json_equal(old6, options6))) {
+        return true;
+    }
+    /* `options` may hold some for DHCPv6, so both keys are written anew. */
+    return json_object_set(former, "options", json_null()) == 0 &&
+           json_object_set(former, "options6", json_null()) == 0;
+}
+
+bool reservation_yaml_edit(
+    struct yaml_splice *s,
+    int item,
+    const struct single_reservation *former,
+    const struct single_reservation *r)
+{
+    const struct mapping m = { s, item, r->is_ipv6_alone ? spell_key6 : NULL };
+    const bool has_ipv6 = reservation_has_ipv6(&former->value) || reservation_has_ipv6(&r->value);
+    json_t *old = keys_of(former, false);
+    json_t *keys = keys_of(r, false);
+    const bool is_done = old != NULL && keys != NULL && edit_options(&m, has_ipv6, old, keys) &&
+                         edit_keys(&m, old, keys);
+
+    json_decref(old);
+    json_decref(keys);
+    return is_done;
+}

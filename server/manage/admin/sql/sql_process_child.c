@@ -1,0 +1,84 @@
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "base/err.h"
+#include "base/memory.h"
+#include "server/manage/admin/sql/sql_process_ipc.h"
+
+/* The child process that runs one SQL statement (sql_process.h). */
+
+static bool write_all(const void *data, size_t n)
+{
+    size_t written = 0;
+    ssize_t got = 1;
+
+    while (written < n && got > 0) {
+        got = write(STDOUT_FILENO, (const char *)data + written, n - written);
+        written += got > 0 ? (size_t)got : 0;
+    }
+    return written == n;
+}
+
+static size_t read_all(char *to, size_t size)
+{
+    size_t n = 0;
+    ssize_t got = 1;
+
+    while (n < size && got > 0) {
+        got = read(STDIN_FILENO, to + n, size - n);
+        n += got > 0 ? (size_t)got : 0;
+    }
+    return n;
+}
+
+static size_t size_of(const char *text)
+{
+    return text == NULL ? 0 : strlen(text) + 1;
+}
+
+/* Returns the next @size bytes of the input as a new string, or NULL if they are missing. */
+static char *read_text(size_t size)
+{
+    char *text = size == 0 ? NULL : malloc(size);
+
+    if (text != NULL && read_all(text, size) == size && text[size - 1] == '\0') {
+        return text;
+    }
+    free(text);
+    return NULL;
+}
+
+int sql_process_main(void)
+{
+    struct sql_process_request request;
+    struct sql_process_response response = { .outcome = ERR_NOMEM };
+
+    (void)prctl(PR_SET_NAME, "question");
+    memory_mark_expendable();
+    if (read_all((char *)&request, sizeof request) != sizeof request) {
+        return EXIT_FAILURE;
+    }
+
+    char *sql = read_text(request.n_sql);
+    char *overlay = read_text(request.n_overlay);
+
+    request.limits.overlay = overlay;
+    request.limits.has_own_process = true;
+    if (sql != NULL && (overlay != NULL || request.n_overlay == 0)) {
+        response.outcome =
+            rows_run(request.database, sql, &request.limits, ROWS_AS_ARRAYS, &response.rows);
+    }
+    free(sql);
+    free(overlay);
+    response.n_columns = size_of(response.rows.columns);
+    response.n_list = size_of(response.rows.list);
+
+    bool is_written = write_all(&response, sizeof response) &&
+                      write_all(response.rows.columns, response.n_columns) &&
+                      write_all(response.rows.list, response.n_list);
+
+    rows_deinit(&response.rows);
+    return is_written ? EXIT_SUCCESS : EXIT_FAILURE;
+}

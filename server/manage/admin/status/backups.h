@@ -1,0 +1,12 @@
+#ifndef SERVER_ADMIN_STATUS_BACKUPS_H
+#define SERVER_ADMIN_STATUS_BACKUPS_H
+
+#include "server/manage/admin/status/alert_list.h"
+
+/* Adds an alert for each member whose last scheduled backup failed. */
+void backups_alerts(struct alerts *a, const struct status *status);
+
+/* Returns a sentence for the time before the first scheduled backup; NULL once one has run. */
+const char *backups_advice(const struct status *status);
+
+#endif

@@ -1,0 +1,33 @@
+#include "server/manage/admin/status/disk_limits.h"
+
+/*
+ * Warns that the lease history and the events give way to a small disk (replication/pruning.c).
+ *
+ * The first alert comes at half of the limit, long before a row is deleted. Above that, the disk
+ * may also lack room for the copy of the database that a recovery makes.
+ */
+enum { MEGABYTE = 1000 * 1000 };
+
+static const char *megabytes(const struct alerts *a, long long bytes)
+{
+    return status_print(a->arena, "%.1f", (double)bytes / (double)MEGABYTE);
+}
+
+void disk_limits_alerts(struct alerts *a, const struct status *status)
+{
+    const long long used = status->database_used_bytes;
+
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *member = &status->members.at[i];
+        const long long limit = member->database_limit_bytes;
+        const bool is_reached = used > limit - limit / 4; /* pruning overshoots a little */
+
+        if (limit == 0 || used <= limit / 2 || !(member->self || member->fresh)) {
+            continue;
+        }
+        alerts_about(a, member->node, NULL, NULL);
+        alerts_set_text(a, "used", megabytes(a, used));
+        alerts_set_text(a, "room", megabytes(a, limit));
+        alerts_raise(a, is_reached ? ALERT_IS_DISK_LIMIT_REACHED : ALERT_IS_DISK_LIMIT_NEAR);
+    }
+}

@@ -1,0 +1,84 @@
+#include "server/manage/admin/status/pair.h"
+
+#include <string.h>
+
+#include "base/own.h"
+#include "proto/level.h"
+#include "server/manage/admin/status/verdict_nodes.h"
+
+static const struct {
+    const char *name;
+    enum alert_kind alert;
+} problems[] = {
+    [LOANS_PROBLEM_LOST] = { "lost",       ALERT_IS_LOANS_LOST       },
+    [LOANS_PROBLEM_UNWRITABLE] = { "unwritable", ALERT_IS_LOANS_UNWRITABLE },
+    [LOANS_PROBLEM_STUCK] = { "stuck",      ALERT_IS_LOANS_STUCK      },
+};
+
+static bool is_text(const char *text, const char *wanted)
+{
+    return text != NULL && strcmp(text, wanted) == 0;
+}
+
+/* Returns whether exactly two nodes vote, and both are servers. */
+static bool is_pair(const struct status *status)
+{
+    unsigned n_servers = 0;
+
+    for (unsigned i = 0; i < status->members.n; i++) {
+        n_servers += verdict_is_voter(&status->members.at[i]) && !status->members.at[i].witness;
+    }
+    return verdict_count_voters(status) == 2 && n_servers == 2;
+}
+
+long long pair_partner(const struct status *status)
+{
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *m = &status->members.at[i];
+
+        if (verdict_is_voter(m) && !m->self) {
+            return is_pair(status) ? m->node : 0;
+        }
+    }
+    return 0;
+}
+
+const char *pair_judge(const struct status *status)
+{
+    const bool applies = verdict_count_voters(status) == 2 && status->holds.serve.n > 0;
+
+    if (status->holds.pair_serves_alone) {
+        return applies ? "on" : "idle";
+    }
+    return applies && is_pair(status) && status->feature_level >= LEVEL_OF_LASTING_RUNS
+               ? "suggested"
+               : NULL;
+}
+
+bool pair_is_on(const struct status *status)
+{
+    return is_text(status->holds.pair, "on");
+}
+
+/* Version 0.6 wrote this for every cluster. Any other headroom is the operator's choice. */
+enum { PAIR_HEADROOM_S = 16 * 3600 };
+
+void pair_collect(const struct admin_sources *sources, struct status *status)
+{
+    status->holds.pair_serves_alone =
+        network_map_settings(store_map(sources->store))->pair_serves_alone;
+    status->holds.pair = pair_judge(status);
+    status->holds.long_headroom =
+        verdict_count_voters(status) > 2 && status->holds.headroom_s == PAIR_HEADROOM_S;
+    status->holds.loans_problem = problems[replica_loans_problem(sources->replica)].name;
+}
+
+void pair_alerts(struct alerts *a, const struct status *status)
+{
+    for (unsigned i = LOANS_PROBLEM_LOST; i < ARRAY_LENGTH(problems); i++) {
+        if (is_text(status->holds.loans_problem, problems[i].name)) {
+            alerts_set_flag(a, "alone", !status->majority);
+            alerts_raise(a, problems[i].alert);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+#include "server/manage/admin/status/receivers.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/strbuf.h"
+#include "server/manage/admin/common/destinations.h"
+
+static struct status_receiver receiver_of(
+    struct arena *arena, const char *label, const char *kind, const struct receiver_health *h)
+{
+    const char *error = h->file_error[0] != '\0' ? h->file_error : h->error;
+
+    return (struct status_receiver){
+        .receiver = status_print(arena, "%s", label),
+        .kind = kind,
+        .failing = h->is_failing || h->file_error[0] != '\0',
+        .error = error[0] == '\0' ? NULL : status_print(arena, "%s", error),
+        .last_success =
+            h->success_ms == 0 ? NULL : status_instant(arena, (struct instant){ h->success_ms }),
+        .last_success_ms = h->success_ms,
+        .delivered = (int64_t)h->delivered,
+        .failures = (int64_t)h->failures,
+    };
+}
+
+void receivers_collect(
+    const struct admin_sources *sources, struct arena *arena, struct status *status)
+{
+    if (sources->board == NULL || sources->destinations == NULL) {
+        return;
+    }
+
+    const unsigned n = sources->destinations->n;
+    struct status_receiver *list = arena_array(arena, n + 1, sizeof *list);
+
+    for (unsigned i = 0; list != NULL && i < n; i++) {
+        const struct destination *d = &sources->destinations->at[i];
+
+        list[i] = receiver_of(
+            arena, node_text(d->receiver.label), destination_kind(d), &sources->board->health[i]);
+    }
+    status->receivers.at = list;
+    status->receivers.n = list == NULL ? 0 : n;
+}
+
+/* Compares the last digest of each member, also of an unreachable one, so that the alert outlasts a
+ * restart. A version without notifications reports no digest, and raises no alert. */
+static void check_digests(struct alerts *a, const struct status *status)
+{
+    const char *own = NULL;
+    char nodes[MEMBERS_MAX * sizeof ", 4294967295"];
+    struct strbuf list = strbuf_of(nodes, sizeof nodes);
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < status->members.n; i++) {
+        own = status->members.at[i].self ? status->members.at[i].receivers_digest : own;
+    }
+    for (unsigned i = 0; i < status->members.n && i < MEMBERS_MAX && own != NULL; i++) {
+        const struct status_member *m = &status->members.at[i];
+
+        if (m->receivers_digest != NULL && strcmp(m->receivers_digest, own) != 0) {
+            strbuf_printf(&list, n++ == 0 ? "%u" : ", %u", (unsigned)m->node);
+        }
+    }
+    if (n > 0) {
+        alerts_about(a, 0, NULL, NULL);
+        alerts_set_text(a, "nodes", nodes);
+        alerts_set_flag(a, "several", n > 1);
+        alerts_set_number(a, "reporter", status->node);
+        alerts_raise(a, ALERT_IS_RECEIVERS_DIFFER);
+    }
+}
+
+void receivers_alerts(struct alerts *a, const struct status *status)
+{
+    for (unsigned i = 0; i < status->receivers.n; i++) {
+        const struct status_receiver *r = &status->receivers.at[i];
+
+        if (r->failing) {
+            alerts_about(a, status->node, NULL, r->receiver);
+            alerts_set_text(a, "reason", r->error);
+            alerts_raise(a, ALERT_IS_NOTIFY_FAILING);
+        }
+    }
+    check_digests(a, status);
+}

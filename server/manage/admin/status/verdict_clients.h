@@ -1,0 +1,21 @@
+#ifndef SERVER_ADMIN_STATUS_VERDICT_CLIENTS_H
+#define SERVER_ADMIN_STATUS_VERDICT_CLIENTS_H
+
+#include "base/strbuf.h"
+#include "server/manage/admin/status/status.h"
+
+/* Words what the judged networks mean for clients. Pure. */
+
+struct clients_verdict {
+    const char *sentence;
+    bool are_served; /* nothing is known to keep a client from its address */
+    bool are_seen;   /* requests have arrived from every network */
+};
+
+struct clients_verdict verdict_clients(
+    const struct status *status, struct arena *arena, struct instant now);
+
+/* Writes "lan and guests", or "7 networks". */
+void verdict_put_networks(struct strbuf *t, const struct status_texts *networks);
+
+#endif

@@ -1,0 +1,130 @@
+#include "server/manage/admin/status/verdict_outlook.h"
+
+#include <string.h>
+
+#include "server/manage/admin/common/phrase.h"
+#include "server/manage/admin/status/holds.h"
+#include "server/manage/admin/status/pair.h"
+#include "server/manage/admin/status/verdict_clients.h"
+#include "server/manage/admin/status/verdict_networks.h"
+#include "server/manage/admin/status/verdict_nodes.h"
+
+struct weak_spots {
+    long long n_servers; /* of the served network that has the fewest */
+    long long only_node; /* on which all of `dependent` depend; 0: they differ */
+    struct status_texts unserved, dependent, without_spares, unseen;
+};
+
+static long long only_node_of(const struct status_service *s)
+{
+    for (const struct status_turn *t = s->nodes.at; t < s->nodes.at + s->nodes.n; t++) {
+        if (strcmp(t->serves, ANSWER_NO) != 0) {
+            return t->node;
+        }
+    }
+    return 0;
+}
+
+static void add_network(struct weak_spots *w, struct arena *arena, const struct status_service *s)
+{
+    const struct bytes name = bytes_of_text(s->network);
+
+    if (s->servers == 0) {
+        status_add(arena, &w->unserved, name);
+        return;
+    }
+    w->n_servers = s->servers < w->n_servers ? s->servers : w->n_servers;
+    if (s->servers == 1) {
+        w->only_node = w->dependent.n == 0 || w->only_node == only_node_of(s) ? only_node_of(s) : 0;
+        status_add(arena, &w->dependent, name);
+    } else if (s->lacks_spares) {
+        status_add(arena, &w->without_spares, name);
+    } else if (s->proven_servers < s->servers) {
+        status_add(arena, &w->unseen, name);
+    }
+}
+
+static void put_about(
+    struct strbuf *t, const char *before, const struct status_texts *networks, const char *after)
+{
+    strbuf_printf(t, "%s", before);
+    verdict_put_networks(t, networks);
+    strbuf_printf(t, "%s", after);
+}
+
+/* Returns false if new clients get no address after the next failure. */
+static bool put_quorum(struct strbuf *t, const struct status *status, long long n_servers)
+{
+    const long long n_voters = verdict_spare_voters(status);
+    const long long n = n_voters < n_servers - 1 ? n_voters : n_servers - 1;
+
+    if (n > 0) {
+        strbuf_printf(
+            t,
+            "%lld node%s may fail, and the others still give out addresses.",
+            n,
+            n == 1 ? "" : "s");
+    } else if (!holds_serve_everywhere(status)) {
+        strbuf_printf(t, "If one more fails, new clients get no address.");
+        return false;
+    } else if (pair_is_on(status)) {
+        strbuf_printf(
+            t, "If one node fails, the other serves with no time limit, and changes wait.");
+    } else {
+        strbuf_printf(t, "After the next failure, clients are still served for a limited time.");
+    }
+    return true;
+}
+
+/* Returns whether failover works. While clients get nothing, it promises nothing. */
+static const char *put_outlook(
+    struct strbuf *t, const struct status *status, const struct weak_spots *w)
+{
+    if (w->dependent.n > 0 && w->only_node == 0) {
+        put_about(t, "Only one node answers in each of ", &w->dependent, ".");
+    } else if (w->dependent.n > 0) {
+        strbuf_printf(t, "If node %lld fails, ", w->only_node);
+        put_about(t, "clients in ", &w->dependent, " get no address.");
+    }
+    if (w->dependent.n + w->unserved.n > 0 || !put_quorum(t, status, w->n_servers)) {
+        return ANSWER_NO;
+    }
+    if (w->without_spares.n > 0) {
+        put_about(t, " But new clients in ", &w->without_spares, " may find no spare address.");
+        return ANSWER_NO;
+    }
+    if (w->unseen.n > 0) {
+        put_about(t, " Not seen yet: an answer from every node in ", &w->unseen, ".");
+        return ANSWER_UNSEEN;
+    }
+    return ANSWER_YES;
+}
+
+bool verdict_outlook(struct status *status, struct arena *arena)
+{
+    struct status_verdict *v = &status->verdict;
+    struct weak_spots w = { .n_servers = 0 };
+    char buffer[PHRASE_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    for (unsigned i = 0; i < v->nodes.n; i++) {
+        w.n_servers += v->nodes.at[i].answers;
+    }
+    v->failover = ANSWER_NO;
+    if (!v->may_change) {
+        v->outlook = "Nothing can be changed here without quorum.";
+    } else if (w.n_servers > 0 && verdict_count_voters(status) == 1) {
+        v->outlook = "One node works alone. If it fails, nobody gets an address.";
+    } else if (w.n_servers == 1) {
+        v->outlook = "One server is left to answer clients. If it fails, nobody gets an address.";
+    } else if (w.n_servers > 1) {
+        for (unsigned i = 0; i < status->service.n; i++) {
+            if (!status->service.at[i].transit) {
+                add_network(&w, arena, &status->service.at[i]);
+            }
+        }
+        v->failover = put_outlook(&t, status, &w);
+        v->outlook = t.n == 0 ? NULL : status_text(arena, bytes_of_text(buffer));
+    }
+    return w.dependent.n > 0;
+}

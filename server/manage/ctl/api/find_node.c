@@ -1,0 +1,72 @@
+#include "server/manage/ctl/api/find_node.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/manage/ctl/api/node_client.h"
+
+enum { URL_MAX = 64 };
+
+/* Returns the row of @node in a response of /v1/nodes, or NULL. */
+static const json_t *row_of(const json_t *answer, json_int_t node)
+{
+    size_t i = 0;
+    json_t *row = NULL;
+
+    json_array_foreach(json_object_get(answer, "nodes"), i, row)
+    {
+        if (json_integer_value(json_object_get(row, "node")) == node) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
+/* Sets --node to the URL in @row, or unsets it for the queried node. Returns the exit code. */
+static int select_node(struct ctl_line *line, const json_t *row, const char *number)
+{
+    static char url[URL_MAX]; /* the process runs only one command */
+    const char *found = json_string_value(json_object_get(row, "https"));
+
+    if (row == NULL) {
+        return ctl_fail(CTL_USAGE, "--node %s: there is no such node; see node list", number);
+    }
+    line->values[CTL_OPTION_NODE] = NULL;
+    if (json_is_true(json_object_get(row, "self"))) {
+        return CTL_DONE;
+    }
+    if (found == NULL || strlen(found) >= sizeof url) {
+        return ctl_fail(
+            CTL_UNREACHABLE,
+            "node %s reports no API over HTTPS; set api: https in its node.yaml, or ask it there",
+            number);
+    }
+    (void)snprintf(url, sizeof url, "%s", found);
+    line->values[CTL_OPTION_NODE] = url;
+    return CTL_DONE;
+}
+
+int ctl_find_node(struct ctl_line *line)
+{
+    const char *number = line->values[CTL_OPTION_NODE];
+    struct node_response answer;
+
+    if (number == NULL || node_is_url(number)) {
+        return CTL_DONE;
+    }
+    if (number[0] == '\0' || strlen(number) > 10 ||
+        strspn(number, "0123456789") != strlen(number)) {
+        return ctl_fail(
+            CTL_USAGE, "--node %s: expected the number of a node, or https://ADDRESS:PORT", number);
+    }
+    line->values[CTL_OPTION_NODE] = NULL;
+
+    int exit = ctl_call(line, REQUEST(list_nodes), NULL, NULL, &answer);
+
+    if (exit == CTL_DONE) {
+        exit = select_node(line, row_of(answer.body, strtoll(number, NULL, 10)), number);
+        node_response_deinit(&answer);
+    }
+    return exit;
+}

@@ -1,0 +1,29 @@
+#ifndef SERVER_CTL_API_LISTING_H
+#define SERVER_CTL_API_LISTING_H
+
+#include "server/manage/ctl/common/command.h"
+#include "server/manage/ctl/output/table.h"
+
+/* Fetches a paginated list from the API, and prints it as a table, CSV or JSON. */
+
+struct listing_kind {
+    const struct ctl_request *route;
+    const char *member; /* the array in the response: "reservations" */
+    const char *const *headings;
+    unsigned n_columns;
+    /* Fills in one cell per heading from @row. The caller releases the cells. */
+    void (*cells)(const json_t *row, json_t **ret_cells);
+};
+
+int ctl_list(const struct ctl_line *line, const struct listing_kind *kind);
+
+/* Called by ctl_list_each() for each row; returns false to abort. ctl_list() and ctl_list_each()
+ * return the exit code. */
+typedef bool listing_row_handler(void *data, const json_t *row);
+int ctl_list_each(
+    const struct ctl_line *line,
+    const struct listing_kind *kind,
+    listing_row_handler *take,
+    void *data);
+
+#endif

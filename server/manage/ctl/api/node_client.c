@@ -1,0 +1,446 @@
+#include "server/manage/ctl/api/node_client.h"
+
+#include <curl/curl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/monotonic.h"
+#include "base/own.h"
+#include "base/strbuf.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/services/json/member.h"
+#include "server/services/outbound/secret.h"
+
+enum {
+    ANSWER_MAX = 256 * 1024 * 1024,
+    URL_SIZE = 8192,
+    CONNECT_TIMEOUT_S = 5,
+    ANSWER_TIMEOUT_S = 30,
+    /* Some take far longer, and are awaited as long as the node answers other requests. */
+    LONG_TIMEOUT_S = 15 * 60,
+    PROBE_AFTER_MS = 15000,
+    PROBE_TIMEOUT_S = 15,
+    TOKEN_HEADER_MAX = sizeof "Bearer " + SECRET_TEXT_MAX,
+};
+
+/* Global, because the process runs only one command. */
+static struct {
+    const char *token_file, *ca;
+} credentials;
+
+void node_set_credentials(const char *token_file, const char *ca)
+{
+    credentials.token_file = token_file;
+    credentials.ca = ca;
+}
+
+bool node_is_url(const char *socket)
+{
+    return strncmp(socket, "https://", 8) == 0 && socket[8] != '\0' && socket[8] != '/';
+}
+
+struct text {
+    char *at;
+    size_t n;
+};
+
+static size_t on_data(char *data, size_t size, size_t n, void *user)
+{
+    struct text *text = user;
+    size_t more = size * n;
+    char *grown = more > ANSWER_MAX - text->n ? NULL : realloc(text->at, text->n + more + 1);
+
+    if (grown == NULL) {
+        return 0; /* makes curl abort the transfer */
+    }
+    memcpy(grown + text->n, data, more);
+    text->at = grown;
+    text->n += more;
+    return more;
+}
+
+static struct curl_slist *add_header(
+    struct curl_slist *headers, const char *name, const char *value)
+{
+    char line[400];
+
+    if (value == NULL) {
+        return headers;
+    }
+    (void)snprintf(line, sizeof line, "%s: %s", name, value);
+    line[strcspn(line, "\r\n")] = '\0'; /* a file's name can have these, and a header cannot */
+    return curl_slist_append(headers, line);
+}
+
+/* Writes the Authorization value from the first line of the token file to @out, or "" without a
+ * file. Returns false after printing an error. */
+static bool read_token(char *out, size_t size)
+{
+    CLEANUP(secret_wipe) struct secret token;
+
+    out[0] = '\0';
+    if (credentials.token_file == NULL) {
+        return true;
+    }
+
+    const char *error = secret_read_any(credentials.token_file, &token);
+
+    if (error != NULL) {
+        (void)ctl_fail(0, "%s: %s", credentials.token_file, error);
+        return false;
+    }
+    (void)snprintf(out, size, "Bearer %s", token.text);
+    return true;
+}
+
+static struct curl_slist *headers_of(const struct node_request *request, const char *token)
+{
+    struct curl_slist *headers = add_header(NULL, "Content-Type", request->type);
+
+    headers = add_header(headers, "Authorization", token[0] == '\0' ? NULL : token);
+    headers = add_header(headers, API_FILE_HEADER, request->file);
+    return add_header(headers, "If-Match", request->if_match);
+}
+
+/* Writes the URL of @request. Returns false when out of memory, or if it does not fit. */
+static bool make_url(const struct node_request *request, char out[URL_SIZE])
+{
+    struct strbuf url = strbuf_of(out, URL_SIZE);
+    const char *rest = request->route->path;
+    const char *base = node_is_url(request->socket) ? request->socket : "http://localhost";
+    const int n_base = (int)strlen(base);
+
+    strbuf_printf(&url, "%.*s", base[n_base - 1] == '/' ? n_base - 1 : n_base, base);
+    for (unsigned i = 0; strchr(rest, '{') != NULL; i++) {
+        require(i < NODE_VALUES_MAX && request->values[i] != NULL);
+
+        char *value = curl_easy_escape(NULL, request->values[i], 0);
+
+        if (value == NULL) {
+            return false;
+        }
+        strbuf_printf(&url, "%.*s%s", (int)strcspn(rest, "{"), rest, value);
+        curl_free(value);
+        rest += strcspn(rest, "}") + 1;
+    }
+    strbuf_printf(&url, "%s", rest);
+    if (request->query != NULL && request->query[0] != '\0') {
+        strbuf_printf(&url, "?%s", request->query);
+    }
+    return !url.overrun;
+}
+
+/* Sets the URL, and either the Unix socket or the TLS options. */
+static void set_destination(CURL *curl, const struct node_request *request, const char *url)
+{
+    (void)curl_easy_setopt(curl, CURLOPT_URL, url);
+    if (!node_is_url(request->socket)) {
+        (void)curl_easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, request->socket);
+        return;
+    }
+    (void)curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "https");
+    (void)curl_easy_setopt(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
+    if (credentials.ca != NULL) {
+        (void)curl_easy_setopt(curl, CURLOPT_CAINFO, credentials.ca);
+    }
+}
+
+/* One request and what came of it. */
+struct transfer {
+    const struct node_request *request;
+    const char *token;
+    long timeout_s;
+    int64_t probe_at_ms;
+    bool is_sent, is_slow;
+    long status;
+    struct text text;
+};
+
+static bool is_change(const struct node_request *request)
+{
+    return strcmp(request->route->method, "GET") != 0 && request->route != REQUEST(sql) &&
+           request->route != REQUEST(check_settings);
+}
+
+/* A node restores a backup on trial before it sends it. */
+static bool may_take_long(const struct node_request *request)
+{
+    return is_change(request) || request->wants_bytes;
+}
+
+static CURLcode perform(struct transfer *t);
+
+/* Tells a busy node from one that hangs or is gone, by a second request. Nonzero gives up. */
+static int on_progress(
+    void *user, curl_off_t to_get, curl_off_t got, curl_off_t to_send, curl_off_t sent)
+{
+    struct transfer *t = user;
+    const struct node_request health = { .socket = t->request->socket, .route = REQUEST(healthz) };
+    struct transfer probe = { .request = &health, .token = t->token, .timeout_s = PROBE_TIMEOUT_S };
+
+    (void)to_get;
+    (void)to_send;
+    (void)sent;
+    if (got > 0 || monotonic_ms() < t->probe_at_ms) {
+        return 0;
+    }
+
+    const bool is_alive = perform(&probe) == CURLE_OK;
+
+    free(probe.text.at);
+    if (is_alive && !t->is_slow && !t->request->is_quiet) {
+        (void)ctl_fail(0, "the node is still working on it");
+    }
+    t->is_slow = true;
+    t->probe_at_ms = monotonic_ms() + PROBE_AFTER_MS;
+    return !is_alive;
+}
+
+static CURLcode perform(struct transfer *t)
+{
+    const struct node_request *request = t->request;
+    long n_sent = 0;
+    char url[URL_SIZE];
+
+    if (!make_url(request, url)) {
+        return CURLE_URL_MALFORMAT;
+    }
+
+    CURL *curl = curl_easy_init();
+    struct curl_slist *headers = headers_of(request, t->token);
+
+    if (curl == NULL) {
+        curl_slist_free_all(headers);
+        return CURLE_OUT_OF_MEMORY;
+    }
+    set_destination(curl, request, url);
+    (void)curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    (void)curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->route->method);
+    (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
+    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, t->timeout_s);
+    (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, &t->text);
+    (void)curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+    if (may_take_long(request)) {
+        t->probe_at_ms = monotonic_ms() + PROBE_AFTER_MS;
+        (void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+        (void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
+        (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    }
+    if (request->body.n > 0) {
+        (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)request->body.n);
+        (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body.at);
+    }
+
+    CURLcode r = curl_easy_perform(curl);
+
+    (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &t->status);
+    (void)curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &n_sent);
+    t->is_sent = n_sent > 0;
+    curl_easy_cleanup(curl);
+    curl_slist_free_all(headers);
+    return r;
+}
+
+static void print_problems(const json_t *body, const char *file)
+{
+    json_t *list = json_object_get(body, "problems");
+    size_t i = 0;
+    json_t *p = NULL;
+
+    json_array_foreach(list, i, p)
+    {
+        const char *text = json_string_value(json_object_get(p, "text"));
+        long long line = json_integer_value(json_object_get(p, "line"));
+        long long column = json_integer_value(json_object_get(p, "column"));
+        char prefix[600];
+
+        if (file[0] == '\0') { /* a generated body: positions would mean nothing */
+            (void)snprintf(prefix, sizeof prefix, "leasehold: ");
+        } else {
+            (void)snprintf(prefix, sizeof prefix, "%.500s:%lld:%lld: ", file, line, column);
+        }
+        table_print_error(prefix, text == NULL ? "" : text);
+    }
+}
+
+void node_print_warnings(const json_t *body)
+{
+    const json_t *warnings = json_object_get(body, "warnings");
+
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        table_print_error("leasehold: warning: ", member_text(json_array_get(warnings, i), "text"));
+    }
+}
+
+/* Prints the node's error response, and returns the matching exit code. */
+static int refuse(const struct node_response *answer, const char *file)
+{
+    const char *detail = json_string_value(json_object_get(answer->body, "detail"));
+    bool is_minority = json_is_false(json_object_get(answer->body, "majority"));
+    char status[64];
+
+    if (file != NULL) {
+        print_problems(answer->body, file);
+    }
+    (void)snprintf(status, sizeof status, "the node answered with status %ld", answer->status);
+    table_print_error("leasehold: ", detail == NULL ? status : detail);
+    node_print_warnings(answer->body);
+    return is_minority ? CTL_NO_MAJORITY : CTL_REFUSED;
+}
+
+static int fail_unanswered(const struct transfer *t, CURLcode r)
+{
+    const struct node_request *request = t->request;
+
+    if (t->is_sent && is_change(request)) {
+        return ctl_fail(
+            CTL_UNREACHABLE,
+            "the request was sent to %s, but no result came: %s; a change may have taken effect, "
+            "so check before you try again",
+            request->socket,
+            r == CURLE_ABORTED_BY_CALLBACK ? "the node has stopped answering"
+                                           : curl_easy_strerror(r));
+    }
+    return node_is_url(request->socket)
+               ? ctl_fail(
+                     CTL_UNREACHABLE,
+                     "no node answers on %s: %s; is api: https of its node.yaml set, and does "
+                     "--ca have the certificate of who signed its own?",
+                     request->socket,
+                     curl_easy_strerror(r))
+               : ctl_fail(
+                     CTL_UNREACHABLE,
+                     "no node answers on %s: %s; is it running, and are you in the group "
+                     "leasehold?",
+                     request->socket,
+                     curl_easy_strerror(r));
+}
+
+int node_call(
+    const struct node_request *request, const char *file, struct node_response *ret_answer)
+{
+    char token[TOKEN_HEADER_MAX] = "";
+    struct transfer t = { .request = request,
+                          .token = token,
+                          .timeout_s = may_take_long(request) ? LONG_TIMEOUT_S : ANSWER_TIMEOUT_S };
+
+    if (node_is_url(request->socket) && !read_token(token, sizeof token)) {
+        return CTL_USAGE;
+    }
+
+    const CURLcode r = perform(&t);
+    const struct text text = t.text;
+    struct node_response answer = { .status = t.status };
+    bool is_raw = request->wants_bytes && answer.status == 200;
+
+    if (r == CURLE_OK && text.n > 0 && !is_raw) {
+        answer.body = json_loadb(text.at, text.n, 0, NULL);
+    }
+    if (is_raw) {
+        answer.bytes = text.at;
+        answer.n_bytes = text.n;
+    } else {
+        free(text.at);
+    }
+    if (r != CURLE_OK) {
+        node_response_deinit(&answer);
+        return request->is_quiet ? CTL_UNREACHABLE : fail_unanswered(&t, r);
+    }
+    answer.is_missing = request->may_be_missing && answer.status == 404;
+    answer.is_busy = request->may_be_busy && answer.status == 503;
+    if (!answer.is_missing && !answer.is_busy &&
+        (answer.status < 200 || answer.status > 299 ||
+         (answer.body == NULL && answer.bytes == NULL))) {
+        int exit = request->is_quiet ? CTL_REFUSED : refuse(&answer, file);
+
+        node_response_deinit(&answer);
+        return exit;
+    }
+    *ret_answer = answer;
+    return CTL_DONE;
+}
+
+void node_response_deinit(struct node_response *answer)
+{
+    json_decref(answer->body);
+    answer->body = NULL;
+    free(answer->bytes);
+    answer->bytes = NULL;
+}
+
+int ctl_send(
+    const struct ctl_line *line,
+    const struct node_request *request,
+    const json_t *body,
+    struct node_response *ret_answer)
+{
+    char *text = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
+    struct node_request whole = *request;
+    int exit = 0;
+
+    if (body != NULL && text == NULL) {
+        (void)ctl_fail(0, "out of memory");
+        return CTL_REFUSED;
+    }
+    whole.socket = ctl_socket(line);
+    if (line->values[CTL_OPTION_EDIT_SETTINGS] != NULL && request->query == NULL &&
+        strcmp(request->route->method, "GET") != 0) {
+        whole.query = "edit-settings=yes";
+    }
+    if (text != NULL) {
+        whole.body = bytes_of_text(text);
+        whole.type = "application/json";
+    }
+    exit = node_call(&whole, "", ret_answer);
+    free(text);
+    return exit;
+}
+
+int ctl_call(
+    const struct ctl_line *line,
+    const struct ctl_request *route,
+    const char *value,
+    const json_t *body,
+    struct node_response *ret_answer)
+{
+    const struct node_request request = { .route = route, .values = { value } };
+
+    return ctl_send(line, &request, body, ret_answer);
+}
+
+bool url_add_parameter(char *query, size_t size, const char *key, const char *value)
+{
+    char *escaped_key = curl_easy_escape(NULL, key, 0);
+    char *escaped = curl_easy_escape(NULL, value, 0);
+    size_t n = strlen(query);
+    int added =
+        escaped == NULL || escaped_key == NULL
+            ? -1
+            : snprintf(query + n, size - n, "%s%s=%s", n == 0 ? "" : "&", escaped_key, escaped);
+
+    curl_free(escaped);
+    curl_free(escaped_key);
+    return added >= 0 && (size_t)added < size - n;
+}
+
+int node_query_sql(const char *socket, struct bytes body, struct node_response *ret_answer)
+{
+    const struct node_request request = {
+        .socket = socket, .route = REQUEST(sql), .body = body, .type = "application/json"
+    };
+
+    return node_call(&request, NULL, ret_answer);
+}
+
+int node_get_status(const char *socket, enum node_errors errors, struct node_response *ret_answer)
+{
+    const struct node_request request = { .socket = socket,
+                                          .route = REQUEST(get_status),
+                                          .is_quiet = errors == NODE_QUIET };
+
+    return node_call(&request, NULL, ret_answer);
+}

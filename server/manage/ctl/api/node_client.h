@@ -1,0 +1,83 @@
+#ifndef SERVER_CTL_API_NODE_CLIENT_H
+#define SERVER_CTL_API_NODE_CLIENT_H
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+#include "server/manage/ctl/common/command.h"
+
+/* HTTP client for the API of a node, over its Unix socket or HTTPS. Requests block. */
+
+enum { NODE_VALUES_MAX = 2 };
+
+struct node_request {
+    const char *socket;                  /* a path, or an https:// URL */
+    const struct ctl_request *route;     /* REQUEST(name) */
+    const char *values[NODE_VALUES_MAX]; /* for the {placeholders} of its path; not encoded */
+    const char *query;                   /* encoded, without the "?"; may be NULL */
+    struct bytes body;                   /* empty: no body */
+    const char *type;                    /* Content-Type of the body */
+    const char *if_match;                /* an ETag, or NULL */
+    const char *file;    /* the path of the file that the body comes from, or NULL */
+    bool wants_bytes;    /* the response is not JSON */
+    bool is_quiet;       /* print no error on failure */
+    bool may_be_missing; /* older nodes lack the route: their 404 is no failure */
+    bool may_be_busy;    /* the caller asks again: a 503 is no failure */
+};
+
+/* Sets the credentials for HTTPS: the file with the bearer token (or NULL), and the file with the
+ * trusted certificates (NULL for the system's). Both strings are borrowed. */
+void node_set_credentials(const char *token_file, const char *ca);
+
+bool node_is_url(const char *socket);
+
+struct node_response {
+    long status;
+    json_t *body; /* NULL if it was not JSON */
+    char *bytes;  /* the raw body, with wants_bytes */
+    size_t n_bytes;
+    bool is_missing; /* with may_be_missing: the node does not know the route */
+    bool is_busy;    /* with may_be_busy: other queries were ahead */
+};
+
+/* Runs a SQL query; @body is the JSON text {"sql": ...}. Returns as node_call() does. */
+int node_query_sql(const char *socket, struct bytes body, struct node_response *ret_answer);
+
+/* Whether a failed request prints an error. */
+enum node_errors { NODE_PRINT_ERRORS, NODE_QUIET };
+
+/* Fetches the status of the node at @socket. Returns as node_call() does. */
+int node_get_status(const char *socket, enum node_errors errors, struct node_response *ret_answer);
+
+/*
+ * Sends @request. On a 2xx response it returns CTL_DONE, and the caller must call
+ * node_response_deinit(). Otherwise it prints the error, unless is_quiet, and returns the exit
+ * code. Errors that the node found in an uploaded file are printed under the name @file.
+ */
+int node_call(
+    const struct node_request *request, const char *file, struct node_response *ret_answer);
+void node_response_deinit(struct node_response *answer);
+
+/* Prints the `warnings` of a response to standard error. node_call() does so for a refusal. */
+void node_print_warnings(const json_t *body);
+
+/* Like node_call(), to the node that @line selects, and with @body (may be NULL) as JSON. */
+int ctl_send(
+    const struct ctl_line *line,
+    const struct node_request *request,
+    const json_t *body,
+    struct node_response *ret_answer);
+
+/* Like ctl_send(), for a request without query or headers. @value is for the placeholder of @route,
+ * or NULL if it has none. */
+int ctl_call(
+    const struct ctl_line *line,
+    const struct ctl_request *route,
+    const char *value,
+    const json_t *body,
+    struct node_response *ret_answer);
+
+/* Appends "key=value", URL-encoded, to @query. Returns false if it does not fit. */
+bool url_add_parameter(char *query, size_t size, const char *key, const char *value);
+
+#endif

@@ -1,0 +1,135 @@
+#include "server/manage/ctl/cluster/node_replace.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "server/config/values.h"
+#include "server/manage/ctl/cluster/recover.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/settings/settings.h"
+#include "server/services/json/member.h"
+
+/* One node of a pair has no quorum, and so cannot invite the successor of the other. A recovery
+ * gives it quorum. */
+
+/* Returns the other voter, if @status is that of one of two voters without quorum. Else NULL. */
+static const json_t *lost_partner(const json_t *status)
+{
+    const json_t *partner = NULL;
+    unsigned n_others = 0;
+    size_t i = 0;
+    json_t *member = NULL;
+
+    if (member_is_true(status, "majority") || !member_is_true(status, "is_voter") ||
+        !member_is_true(status, "invites") || member_is_true(status, "fenced") ||
+        member_is_true(status, "stands_back")) {
+        return NULL;
+    }
+    json_array_foreach(json_object_get(status, "members"), i, member)
+    {
+        if (!member_is_true(member, "self") && strcmp(member_text(member, "role"), "voter") == 0) {
+            partner = member;
+            n_others++;
+        }
+    }
+    return n_others == 1 ? partner : NULL;
+}
+
+static int check_partner(const struct ctl_line *line, const json_t *partner)
+{
+    const long long node = member_number(partner, "node");
+    uint64_t named = 0;
+
+    if (!values_parse_number(line->values[CTL_OPTION_REPLACE], UINT32_MAX, &named) ||
+        (long long)named != node) {
+        return ctl_fail(
+            CTL_NO_MAJORITY,
+            "this node has no quorum, so it can replace only its partner, node %lld; nothing was "
+            "changed",
+            node);
+    }
+    if (member_is_true(partner, "fresh")) {
+        return ctl_fail(
+            CTL_NO_MAJORITY,
+            "node %lld is running, but there is no quorum; next step: see `leasehold status`",
+            node);
+    }
+    return CTL_DONE;
+}
+
+static void print_plan(const json_t *status, const json_t *partner)
+{
+    char *address = table_text(member_text(partner, "address"));
+    size_t i = 0;
+    json_t *member = NULL;
+
+    (void)fprintf(
+        stderr,
+        "This node has no quorum, so it first recovers: it restarts as a cluster of one, with\n"
+        "its leases and settings. Clients keep their addresses, and get no answer meanwhile.\n"
+        "If node %lld at %s is only cut off, two clients may get the same address.\n",
+        member_number(partner, "node"),
+        address == NULL ? "?" : address);
+    free(address);
+    json_array_foreach(json_object_get(status, "members"), i, member)
+    {
+        if (member != partner && !member_is_true(member, "self")) {
+            (void)fprintf(
+                stderr,
+                "Afterwards, take the standby in again: leasehold node rejoin %lld\n",
+                member_number(member, "node"));
+        }
+    }
+}
+
+/* Standard output may be captured, for the line that the new node runs. */
+static int confirm(const struct ctl_line *line, long long node)
+{
+    char question[64];
+
+    if (line->values[CTL_OPTION_YES] != NULL) {
+        return CTL_DONE;
+    }
+    if (isatty(STDIN_FILENO) != 1 || isatty(STDERR_FILENO) != 1 || ctl_wants_json(line)) {
+        return ctl_fail(
+            CTL_NO_MAJORITY,
+            "nothing was changed; --yes confirms that node %lld is off for good",
+            node);
+    }
+    (void)snprintf(question, sizeof question, "Is node %lld off for good?", node);
+    return ctl_confirm(stdin, question, false) ? CTL_DONE
+                                               : ctl_fail(CTL_NO_MAJORITY, "nothing was changed");
+}
+
+static int recover_without(const struct ctl_line *line, const json_t *status)
+{
+    const json_t *partner = lost_partner(status);
+    struct node_response state = { .status = 0 };
+
+    if (partner == NULL) {
+        return CTL_DONE;
+    }
+
+    int exit = check_partner(line, partner);
+
+    exit = exit == CTL_DONE ? recover_get_plan(line, &state) : exit;
+    if (exit == CTL_DONE && !ctl_wants_json(line)) {
+        print_plan(status, partner);
+    }
+    exit = exit == CTL_DONE ? confirm(line, member_number(partner, "node")) : exit;
+    exit = exit == CTL_DONE ? recover_run(line, &state) : exit;
+    node_response_deinit(&state);
+    return exit;
+}
+
+int node_replace_recover(const struct ctl_line *line)
+{
+    struct node_response status = { .status = 0 };
+    int exit = node_get_status(ctl_socket(line), NODE_PRINT_ERRORS, &status);
+
+    exit = exit == CTL_DONE ? recover_without(line, status.body) : exit;
+    node_response_deinit(&status);
+    return exit;
+}

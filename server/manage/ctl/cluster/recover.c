@@ -1,0 +1,262 @@
+#include "server/manage/ctl/cluster/recover.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "server/manage/ctl/api/change.h"
+#include "server/manage/ctl/common/pause.h"
+#include "server/manage/ctl/output/duration.h"
+#include "server/manage/ctl/output/json_out.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/settings/settings.h"
+#include "server/services/json/member.h"
+
+/* `leasehold recover`: has the last node of a cluster replace that cluster, and waits for it.
+ * `leasehold node rejoin` takes the others in again. */
+
+enum {
+    POLL_MS = 100,
+    EARLY_POLLS = 100,    /* while the node is still looking for the others */
+    RESTART_POLLS = 3000, /* with millions of leases on a small host, it takes minutes */
+};
+
+static int get_state(const struct ctl_line *line, bool is_quiet, struct node_response *ret_state)
+{
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(get_recovery),
+                                          .is_quiet = is_quiet };
+
+    return node_call(&request, NULL, ret_state);
+}
+
+int recover_get_plan(const struct ctl_line *line, struct node_response *ret_state)
+{
+    int exit = get_state(line, false, ret_state);
+
+    for (unsigned i = 0;
+         exit == CTL_DONE && i < EARLY_POLLS && member_is_true(ret_state->body, "too_early");
+         i++) {
+        node_response_deinit(ret_state);
+        ctl_pause(POLL_MS);
+        exit = get_state(line, false, ret_state);
+    }
+    if (exit == CTL_DONE && member_text(ret_state->body, "obstacle")[0] != '\0') {
+        table_print_error("leasehold: ", member_text(ret_state->body, "obstacle"));
+        node_response_deinit(ret_state);
+        return CTL_REFUSED;
+    }
+    return exit;
+}
+
+/* ---- Output */
+
+static void print_window(const json_t *state, const json_t *recovery)
+{
+    const long long window_s = member_number(recovery, "window_s");
+    char window[CTL_DURATION_MAX], probes[CTL_DURATION_MAX];
+
+    (void)printf(
+        "It keeps all leases and settings that it has. Nothing is lost, unless the other nodes\n"
+        "went on without it from %s to %s (%s).\n"
+        "Known leases are held for as long as those nodes could have renewed them.\n"
+        "For %s, every IPv4 address is probed before a client gets it. Only a client that got its\n"
+        "address from them in that time, and answers no ARP request or ping, may lose it.\n",
+        member_text(recovery, "window_from"),
+        window_s > 0 ? member_text(recovery, "window_until") : "now",
+        window_s > 0 ? ctl_format_duration(window_s, window) : "this host's clock is behind",
+        ctl_format_duration(member_number(recovery, "probes_s"), probes));
+    if (member_is_true(state, "ipv6")) {
+        (void)puts(
+            "So are IPv6 addresses. A delegated prefix is protected only if its router answers\n"
+            "a ping to the first address of the prefix, or has renewed it.");
+    }
+}
+
+static bool is_witness(const struct ctl_line *line)
+{
+    struct node_response status = { .status = 0 };
+    const bool is_so = node_get_status(ctl_socket(line), NODE_QUIET, &status) == CTL_DONE &&
+                       member_is_true(status.body, "is_witness");
+
+    node_response_deinit(&status);
+    return is_so;
+}
+
+static void print_other_cluster(const json_t *state)
+{
+    char *kept = table_text(member_text(state, "kept"));
+
+    if (kept != NULL && kept[0] != '\0') {
+        (void)printf(
+            "It was fenced, and starts from the data that it has kept in %s.\n"
+            "Missing is whatever was stored after that, also by the cluster that replaced it.\n",
+            kept);
+    }
+    if (member_is_true(state, "stands_back")) {
+        (void)puts("It stands back for another cluster. Whatever that one has stored is missing.");
+    }
+    free(kept);
+}
+
+static void print_plan(const struct ctl_line *line, const json_t *state)
+{
+    const json_t *next = json_object_get(state, "next");
+    size_t i = 0;
+    json_t *node = NULL;
+
+    (void)puts("This node has no quorum. A recovery makes it a new cluster of one node.");
+    if (is_witness(line)) {
+        (void)puts("It is a witness: it will answer no client, and will stop the servers when they "
+                   "return.\nRecover a server instead, unless all of them have lost their data.");
+    }
+    print_other_cluster(state);
+    if (json_is_object(next)) {
+        print_window(state, next);
+    }
+    if (member_is_true(state, "raises_level")) {
+        (void)puts("It also finishes the upgrade: upgrade the other nodes before they return.");
+    }
+    (void)puts("Two clusters would give out the same addresses, so all other nodes must be off.");
+    json_array_foreach(json_object_get(next, "absent"), i, node)
+    {
+        char *address = table_text(member_text(node, "address"));
+
+        (void)printf(
+            "  node %lld at %s\n", member_number(node, "node"), address == NULL ? "?" : address);
+        free(address);
+    }
+}
+
+static void print_result(const json_t *state)
+{
+    const json_t *last = json_object_get(state, "last");
+    size_t i = 0;
+    json_t *node = NULL;
+
+    (void)printf(
+        "Node %lld is a cluster of its own, and has quorum. Its old files are in replaced-* in "
+        "its\n"
+        "data directory. An old node stops serving when it reaches this one. Take each in again:\n",
+        member_number(last, "node"));
+    json_array_foreach(json_object_get(last, "absent"), i, node)
+    {
+        (void)printf("  leasehold node rejoin %lld\n", member_number(node, "node"));
+    }
+    (void)puts("Then start them, where they can reach this node.");
+}
+
+/* ---- The recovery */
+
+static int confirm(const struct ctl_line *line)
+{
+    if (line->values[CTL_OPTION_YES] != NULL) {
+        return CTL_DONE;
+    }
+    if (!ctl_is_interactive(line)) {
+        (void)fflush(stdout);
+        return ctl_fail(
+            CTL_REFUSED, "nothing was changed; --yes confirms that all other nodes are off");
+    }
+    return ctl_confirm(stdin, "Have you made sure that they are off?", false)
+               ? CTL_DONE
+               : ctl_fail(CTL_REFUSED, "nothing was changed");
+}
+
+static int request_recovery(const struct ctl_line *line)
+{
+    const struct node_request request = {
+        .socket = ctl_socket(line),
+        .route = REQUEST(recover),
+        .body = bytes_of_text("{\"others_are_off\": true}"),
+        .type = "application/json",
+    };
+    struct node_response answer = { .status = 0 };
+    const int exit = node_call(&request, NULL, &answer);
+
+    node_response_deinit(&answer);
+    return exit;
+}
+
+static long long last_number(const json_t *state)
+{
+    return member_number(json_object_get(state, "last"), "number");
+}
+
+static bool has_quorum(const struct ctl_line *line)
+{
+    struct node_response status = { .status = 0 };
+    const bool is_up = node_get_status(ctl_socket(line), NODE_QUIET, &status) == CTL_DONE;
+    const bool is_ready = is_up && member_is_true(status.body, "majority") &&
+                          member_is_true(status.body, "caught_up");
+
+    node_response_deinit(&status);
+    return is_ready;
+}
+
+/* Waits until the node is back with a later recovery than number @before. Returns the exit code. */
+static int wait_for_node(const struct ctl_line *line, long long before, struct node_response *state)
+{
+    for (unsigned i = 0; i < RESTART_POLLS; i++) {
+        ctl_pause(POLL_MS);
+        node_response_deinit(state);
+        if (get_state(line, true, state) != CTL_DONE || member_is_true(state->body, "under_way")) {
+            continue;
+        }
+        if (last_number(state->body) == before) {
+            return ctl_fail(
+                CTL_REFUSED,
+                "the node has not recovered, and keeps its data. If it has restarted, it renews no "
+                "leases until it has quorum. Its log says whether, and why");
+        }
+        if (has_quorum(line)) {
+            return CTL_DONE;
+        }
+    }
+    return ctl_fail(
+        CTL_UNREACHABLE,
+        "the node is not back; start it, and repeat this command if it has no quorum then");
+}
+
+int recover_run(const struct ctl_line *line, struct node_response *state)
+{
+    const int exit = request_recovery(line);
+
+    return exit == CTL_DONE ? wait_for_node(line, last_number(state->body), state) : exit;
+}
+
+int ctl_recover(const struct ctl_line *line)
+{
+    const bool is_dry = line->values[CTL_OPTION_DRY_RUN] != NULL;
+    struct node_response state = { .status = 0 };
+    int exit = recover_get_plan(line, &state);
+    const bool had_plan = json_is_object(json_object_get(state.body, "next"));
+
+    if (exit == CTL_DONE && !ctl_wants_json(line)) {
+        print_plan(line, state.body);
+    }
+    if (exit == CTL_DONE && !is_dry) {
+        exit = confirm(line);
+        (void)fflush(stdout);
+        exit = exit == CTL_DONE ? recover_run(line, &state) : exit;
+    }
+    if (exit == CTL_DONE && !is_dry && !ctl_wants_json(line) && !had_plan) {
+        print_window(state.body, json_object_get(state.body, "last"));
+    }
+    if (exit == CTL_DONE && ctl_wants_json(line)) {
+        exit = ctl_print_json(json_incref(json_object_get(state.body, is_dry ? "next" : "last")));
+    } else if (exit == CTL_DONE && !is_dry) {
+        print_result(state.body);
+    }
+    node_response_deinit(&state);
+    return exit;
+}
+
+int ctl_node_rejoin(const struct ctl_line *line)
+{
+    const int exit = ctl_request(line);
+
+    if (exit == CTL_DONE && !ctl_wants_json(line)) {
+        (void)puts("Now start that node, unless it runs. It votes when it has caught up.");
+    }
+    return exit;
+}

@@ -1,0 +1,203 @@
+#include "server/manage/ctl/cluster/snapshot_secrets.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/err.h"
+#include "base/printable.h"
+#include "server/config/token_file.h"
+#include "server/manage/ctl/api/change.h"
+#include "server/manage/ctl/cluster/password_input.h"
+#include "server/services/json/member.h"
+#include "server/services/pki/password.h"
+#include "storage/store_accounts.h"
+#include "storage/store_backup.h"
+
+#define SECRETS_TEXT "accounts, tokens, receivers, TSIG keys and single sign-on"
+#define SET_COMMAND  "leasehold snapshot passphrase set"
+
+enum { SHOWN_MAX = 256 };
+
+int ctl_snapshot_passphrase(const struct ctl_line *line)
+{
+    const struct node_request request = { .route = REQUEST(set_backup_passphrase) };
+    char *passphrase = password_input_new(NULL);
+
+    if (passphrase == NULL) {
+        return CTL_REFUSED;
+    }
+
+    json_t *body = json_pack("{s:s}", "passphrase", passphrase);
+    const int exit = ctl_change(line, &request, body, "set");
+
+    if (exit == CTL_DONE && !ctl_wants_json(line)) {
+        (void)puts("next: make a backup that has it, with leasehold snapshot save FILE");
+    }
+    json_decref(body);
+    free(passphrase);
+    return exit;
+}
+
+void snapshot_secrets_advise(const json_t *status)
+{
+    const json_t *members = json_object_get(status, "members");
+    bool has_backup = false;
+
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        has_backup = has_backup || member_number(json_array_get(members, i), "backup_saved_ms") > 0;
+    }
+    if (has_backup && member_is_true(status, "majority") &&
+        json_is_false(json_object_get(status, "backups_sealed"))) {
+        (void)puts("Backups lack accounts and tokens until you run: " SET_COMMAND);
+    }
+}
+
+/* --- opening --- */
+
+static bool is_sealed(const struct ctl_snapshot *s)
+{
+    struct backup_key unused;
+
+    return store_backup_is_sealed(bytes_of(s->image, s->n), &unused);
+}
+
+int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase)
+{
+    const struct bytes image = bytes_of(s->image, s->n);
+    struct backup_key key;
+    uint8_t *whole = NULL;
+    size_t n = 0;
+
+    if (passphrase == NULL || !store_backup_is_sealed(image, &key)) {
+        return CTL_DONE;
+    }
+
+    const int r = password_derive_key(passphrase, &key)
+                      ? store_backup_unseal(image, &key, &whole, &n)
+                      : ERR_NOMEM;
+
+    explicit_bzero(&key, sizeof key);
+    if (r == STORE_WRONG_KEY) {
+        return ctl_fail(
+            CTL_REFUSED,
+            "this passphrase does not open the backup, and nothing was changed; next step: take "
+            "the one that was set when the backup was made, or go on without one");
+    }
+    if (r != 0) {
+        return ctl_fail(CTL_REFUSED, "the backup cannot be opened: %s", err_str(r));
+    }
+    free(s->image);
+    s->image = whole;
+    s->n = n;
+    s->is_unsealed = true;
+    return CTL_DONE;
+}
+
+int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, bool may_ask)
+{
+    const char *path = line->values[CTL_OPTION_PASSPHRASE_FILE];
+
+    if (path != NULL) {
+        char *passphrase = password_input_read(path);
+        const int exit = passphrase == NULL ? CTL_REFUSED : snapshot_secrets_unseal(s, passphrase);
+
+        free(passphrase);
+        return exit;
+    }
+    if (!may_ask || !ctl_is_interactive(line) || !is_sealed(s)) {
+        return CTL_DONE;
+    }
+
+    const char *typed = getpass("Passphrase of the backup (empty: leave its secrets out): ");
+
+    return snapshot_secrets_unseal(s, typed == NULL || typed[0] == '\0' ? NULL : typed);
+}
+
+/* --- telling --- */
+
+static json_t *text_of(struct bytes b)
+{
+    char text[SHOWN_MAX];
+
+    return json_string(printable(b, text, sizeof text));
+}
+
+static void add_item(void *data, const struct backup_item *item)
+{
+    /* The record of a TSIG key is named by a hash, and shows the key's name. */
+    const bool is_key = bytes_equal(item->kind, bytes_of_text("tsig-key"));
+    json_t *name = text_of(is_key ? item->shown : item->name);
+    json_t *o = json_pack("{s:o, s:o}", "kind", text_of(item->kind), "name", name);
+
+    if (item->token_role != 0) {
+        (void)json_object_set_new(o, "role", json_string(role_name((enum role)item->token_role)));
+    } else if (bytes_equal(item->kind, bytes_of_text(ACCOUNT_KIND))) {
+        (void)json_object_set_new(o, "role", text_of(item->shown));
+    }
+    (void)json_array_append_new(data, o);
+}
+
+static json_t *list_items(const struct ctl_snapshot *s)
+{
+    json_t *items = json_array();
+
+    if (s->is_unsealed) {
+        (void)store_backup_visit(bytes_of(s->image, s->n), add_item, items);
+    }
+    return items;
+}
+
+static void find_account(void *data, const struct backup_item *item)
+{
+    *(bool *)data |= bytes_equal(item->kind, bytes_of_text(ACCOUNT_KIND));
+}
+
+bool snapshot_secrets_have_account(const struct ctl_snapshot *s)
+{
+    bool is_found = false;
+
+    return s->is_unsealed &&
+           store_backup_visit(bytes_of(s->image, s->n), find_account, &is_found) == 0 && is_found;
+}
+
+json_t *snapshot_secrets_describe(const struct ctl_snapshot *s, json_t *object)
+{
+    json_t *missing =
+        s->is_unsealed
+            ? json_array()
+            : json_pack("[sssss]", ACCOUNT_KIND, "token", "receiver", "tsig-key", "sign-in");
+
+    (void)json_object_set_new(object, "sealed", json_boolean(s->is_unsealed || is_sealed(s)));
+    (void)json_object_set_new(object, "secrets", list_items(s));
+    (void)json_object_set_new(object, "missing", missing);
+    (void)json_object_set_new(object, "damaged_rows", json_integer(s->n_damaged));
+    return object;
+}
+
+void snapshot_secrets_print(const struct ctl_snapshot *s)
+{
+    if (s->n_damaged > 0) {
+        (void)printf("damaged rows: %u; a restore loses at most that much history\n", s->n_damaged);
+    }
+    if (!s->is_unsealed) {
+        (void)puts(
+            is_sealed(s) ? "missing without its passphrase: " SECRETS_TEXT
+                         : "missing: " SECRETS_TEXT
+                           "\nlater backups have them if you run: " SET_COMMAND);
+        return;
+    }
+
+    json_t *items = list_items(s);
+
+    (void)puts("the backup brings back these, even if you have removed or changed them since:");
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
+        const char *role = member_text(item, "role");
+
+        (void)printf("  %s %s", member_text(item, "kind"), member_text(item, "name"));
+        (void)printf("%s%s\n", role[0] == '\0' ? "" : ", with the role ", role);
+    }
+    json_decref(items);
+}

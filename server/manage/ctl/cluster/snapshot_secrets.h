@@ -1,0 +1,29 @@
+#ifndef SERVER_CTL_CLUSTER_SNAPSHOT_SECRETS_H
+#define SERVER_CTL_CLUSTER_SNAPSHOT_SECRETS_H
+
+#include <jansson.h>
+
+#include "server/manage/ctl/cluster/snapshot.h"
+
+/* The sealed part of a backup: opening it, and telling what a restore brings back. */
+
+/* Adds the secrets to the image of @s, if it has some and @passphrase is not NULL. Prints any
+ * error, and returns the exit code. */
+int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase);
+
+/* The same with --passphrase-file. Without that, it asks if @may_ask and there is a terminal. */
+int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, bool may_ask);
+
+/* Adds to @object, and returns it: whether @s is `sealed`, its readable `secrets`, the kinds that
+ * are `missing`, and the number of its `damaged_rows`. */
+json_t *snapshot_secrets_describe(const struct ctl_snapshot *s, json_t *object);
+
+/* Prints the same. */
+void snapshot_secrets_print(const struct ctl_snapshot *s);
+
+bool snapshot_secrets_have_account(const struct ctl_snapshot *s);
+
+/* Advises a passphrase, if the node of @status makes scheduled backups without one. */
+void snapshot_secrets_advise(const json_t *status);
+
+#endif

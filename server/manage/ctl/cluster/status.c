@@ -1,0 +1,716 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "base/strbuf.h"
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/cluster/snapshot_secrets.h"
+#include "server/manage/ctl/common/command.h"
+#include "server/manage/ctl/common/pause.h"
+#include "server/manage/ctl/output/event_text.h"
+#include "server/manage/ctl/output/holds.h"
+#include "server/manage/ctl/output/pools6.h"
+#include "server/manage/ctl/output/prefix_values.h"
+#include "server/manage/ctl/output/refused.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/settings/settings_outdated.h"
+#include "server/services/json/member.h"
+
+/* `leasehold status`: the state of a node and of its cluster on one screen. */
+
+enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 8, ALERT_COLUMN = 10, ANSWERS_MAX = 1000 };
+
+/* Prints an empty line and @t, and frees @t. */
+static void print_section(struct table *t)
+{
+    if (t != NULL) {
+        (void)putchar('\n');
+        table_wrap_last(t);
+        table_print(t, stdout, table_terminal_width(stdout));
+    }
+    (void)table_free(t);
+}
+
+/* Prints the feature level, and a reminder if an upgrade can be finished. Until it is, nodes can be
+ * downgraded and new features are off. */
+static void print_level(const json_t *s, bool is_brief)
+{
+    long long level = member_number(s, "feature_level");
+    long long possible = member_number(s, "feature_level_possible");
+
+    if (is_brief && possible <= level) {
+        return;
+    }
+    (void)printf("feature level %lld", level);
+    if (possible > level) {
+        (void)printf(
+            ", every node can apply %lld: leasehold upgrade finish, when no rollback is needed",
+            possible);
+    }
+    (void)putchar('\n');
+}
+
+/* Nodes before 0.6.0 do not name their file. */
+static void print_config(const json_t *s)
+{
+    char *path = table_text(member_text(s, "config_file"));
+
+    if (path != NULL && path[0] != '\0') {
+        (void)printf("configured by %s\n", path);
+    }
+    free(path);
+}
+
+static bool is_single(const json_t *s)
+{
+    return json_array_size(json_object_get(s, "members")) == 1 && member_is_true(s, "majority");
+}
+
+static void print_role(const json_t *s, bool is_brief)
+{
+    long long leader = member_number(s, "leader");
+
+    if (is_brief && is_single(s)) {
+        (void)printf("%s, node %lld\n", member_text(s, "cluster"), member_number(s, "node"));
+        return;
+    }
+    (void)printf("cluster %s, node %lld", member_text(s, "cluster"), member_number(s, "node"));
+    if (member_is_true(s, "is_witness")) {
+        (void)printf(" (witness)");
+    }
+    if (leader == 0) {
+        (void)printf(", no leader");
+    } else {
+        (void)printf(", leader is node %lld", leader);
+    }
+    if (!is_brief) {
+        (void)printf(", term %lld", member_number(s, "term"));
+    }
+    if (member_is_true(s, "starting")) {
+        (void)printf(", starting\n");
+    } else {
+        (void)printf(
+            ", %s, %s\n",
+            member_is_true(s, "majority") ? "majority" : "NO MAJORITY",
+            member_is_true(s, "caught_up") ? "caught up" : "NOT CAUGHT UP");
+    }
+}
+
+/* @is_brief leaves out what only somebody who debugs replication needs. */
+static void print_head(const json_t *s, bool is_brief)
+{
+    print_role(s, is_brief);
+    if (!is_brief) {
+        (void)printf(
+            "index %lld of %lld, digest %.16s, ",
+            member_number(s, "applied_index"),
+            member_number(s, "commit_index"),
+            member_text(s, "digest"));
+        (void)printf("%lld lease rows, ", member_number(s, "lease_rows"));
+    }
+    if (member_number(s, "settings_version") == 0) {
+        (void)printf(
+            member_is_true(s, "settings_coming") ? "no settings yet\n"
+                                                 : "no settings: no client is served\n");
+    } else {
+        (void)printf("settings %lld\n", member_number(s, "settings_version"));
+    }
+    print_level(s, is_brief);
+    print_config(s);
+    if (member_is_true(s, "ipv6")) {
+        (void)printf("IPv6: ");
+        if (!is_brief) {
+            (void)printf("%lld lease rows, ", member_number(s, "lease6_rows"));
+        }
+        (void)printf(
+            "server DUID %s\n",
+            member_text(s, "server_duid")[0] == '\0' ? "not generated yet"
+                                                     : member_text(s, "server_duid"));
+    }
+    holds_print(s);
+}
+
+static const char *text_at(const json_t *list, size_t i)
+{
+    const char *text = json_string_value(json_array_get(list, i));
+
+    return text == NULL ? "" : text;
+}
+
+static void print_line(const char *before, const char *text)
+{
+    char *clean = table_text(text);
+
+    (void)printf("%s%s\n", before, clean == NULL ? "" : clean);
+    free(clean);
+}
+
+static void print_lines(const char *before, const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        print_line(before, text_at(list, i));
+    }
+}
+
+/* Prints one line per alert, and its details and steps indented, for a pipe. */
+static void print_alerts(const json_t *s)
+{
+    size_t i = 0;
+    json_t *alert = NULL;
+
+    json_array_foreach(json_object_get(s, "alerts"), i, alert)
+    {
+        bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
+
+        print_line(is_critical ? "CRITICAL: " : "warning: ", member_text(alert, "text"));
+        print_lines("  ", json_object_get(alert, "details"));
+        print_lines("  - ", json_object_get(alert, "steps"));
+    }
+}
+
+/* Nodes before 0.5.0 send no verdict. */
+static void print_older_headline(const json_t *s)
+{
+    const size_t n = json_array_size(json_object_get(s, "alerts"));
+
+    if (n > 0) {
+        (void)printf("%zu %s you\n", n, n == 1 ? "thing needs" : "things need");
+    } else if (json_array_size(json_object_get(s, "refused")) > 0) {
+        (void)puts("The nodes are well, but some clients got no address: see below");
+    } else {
+        (void)puts("All is well");
+    }
+}
+
+static void print_verdict(const json_t *s)
+{
+    const json_t *verdict = json_object_get(s, "verdict");
+
+    if (verdict == NULL) {
+        if (table_terminal_width(stdout) > 0) {
+            print_older_headline(s);
+        }
+        return;
+    }
+    if (table_terminal_width(stdout) == 0) {
+        print_line("", member_text(verdict, "clients"));
+        return;
+    }
+    table_print_paragraph(member_text(verdict, "clients"), 0);
+    if (member_text(verdict, "outlook")[0] != '\0') {
+        table_print_paragraph(member_text(verdict, "outlook"), 0);
+    }
+    print_line("", member_text(verdict, "headline"));
+    if (json_array_size(json_object_get(verdict, "refused")) > 0) {
+        (void)puts("Some clients got no address: see below");
+    }
+}
+
+static void print_alert_steps(const json_t *alert)
+{
+    const json_t *details = json_object_get(alert, "details");
+    const json_t *steps = json_object_get(alert, "steps");
+    bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
+    int column = printf("\n%-*s", ALERT_COLUMN, is_critical ? "CRITICAL" : "warning") - 1;
+    char since[TABLE_TIME_MAX];
+
+    if (member_text(alert, "title")[0] != '\0') { /* older nodes send no title */
+        table_print_paragraph(member_text(alert, "title"), column);
+        (void)printf("%*s", column, "");
+    }
+    table_print_paragraph(member_text(alert, "text"), column);
+    if (member_text(alert, "since")[0] != '\0') {
+        (void)printf(
+            "%*ssince %s\n", column, "", table_time(member_text(alert, "since"), true, since));
+    }
+    for (size_t i = 0; i < json_array_size(details); i++) {
+        table_print_paragraph(text_at(details, i), printf("%*s", column, ""));
+    }
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        table_print_paragraph(text_at(steps, i), printf("%*s- ", column, ""));
+    }
+}
+
+static void print_followers(const json_t *alerts, size_t cause)
+{
+    for (size_t i = 0; i < json_array_size(alerts); i++) {
+        const json_t *a = json_array_get(alerts, i), *follows = json_object_get(a, "follows");
+
+        if (json_is_integer(follows) && json_integer_value(follows) == (json_int_t)cause) {
+            table_print_paragraph(member_text(a, "title"), printf("%*salso: ", ALERT_COLUMN, ""));
+        }
+    }
+}
+
+/* Prints the alerts for a terminal, each with the steps that fix it. @is_brief gives only the
+ * titles of those that follow from another. */
+static void print_alerts_with_steps(const json_t *s, bool is_brief)
+{
+    const json_t *alerts = json_object_get(s, "alerts");
+
+    for (size_t i = 0; i < json_array_size(alerts); i++) {
+        const json_t *alert = json_array_get(alerts, i);
+
+        if (!is_brief) {
+            print_alert_steps(alert);
+        } else if (!json_is_integer(json_object_get(alert, "follows"))) {
+            print_alert_steps(alert);
+            print_followers(alerts, i);
+        }
+    }
+    (void)putchar('\n');
+}
+
+static json_t *age_text(const json_t *member)
+{
+    long long ms = member_number(member, "age_ms");
+    bool is_stalled = member_is_true(member, "stalled");
+
+    if (member_is_true(member, "self")) {
+        return json_string(is_stalled ? "this node, stalled" : "this node");
+    }
+    if (ms < 0) {
+        return json_string("never heard");
+    }
+    return member_is_true(member, "fresh") ? json_string(is_stalled ? "stalled" : "up")
+                                           : json_sprintf("silent for %lld s", ms / 1000);
+}
+
+/* Returns the STATE column: the last contact, such as "up" or "up, witness, 60 ms away". */
+static json_t *state_text(const json_t *member)
+{
+    json_t *age = age_text(member);
+    long long ms = member_is_true(member, "fresh") ? member_number(member, "round_trip_ms") : 0;
+
+    if (age == NULL || !member_is_true(member, "witness")) {
+        return age;
+    }
+
+    json_t *text = ms == 0 ? json_sprintf("%s, witness", json_string_value(age))
+                           : json_sprintf("%s, witness, %lld ms away", json_string_value(age), ms);
+
+    json_decref(age);
+    return text;
+}
+
+/* Returns the object in @list that has the same @key as @like, or NULL. */
+static const json_t *find_same(const json_t *list, const char *key, const json_t *like)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (json_equal(json_object_get(json_array_get(list, i), key), json_object_get(like, key))) {
+            return json_array_get(list, i);
+        }
+    }
+    return NULL;
+}
+
+static void print_members(const json_t *s, bool is_brief)
+{
+    static const char *const names[] = { "NODE", "ADDRESS", "STATE",  "INDEX",
+                                         "LAG",  "CLOCK",   "VERDICT" };
+    static const char *const brief_names[] = { "NODE", "ADDRESS", "STATE", "VERDICT" };
+    const json_t *judged = json_object_get(json_object_get(s, "verdict"), "nodes");
+    const unsigned n_columns = is_brief ? ARRAY_LENGTH(brief_names) : ARRAY_LENGTH(names);
+    struct table *t = table_new(is_brief ? brief_names : names, n_columns - (judged == NULL));
+    long long index = member_number(s, "applied_index");
+    size_t i = 0;
+    json_t *m = NULL;
+
+    json_array_foreach(json_object_get(s, "members"), i, m)
+    {
+        long long lag = index - member_number(m, "applied_index");
+        json_t *const verdict = json_object_get(find_same(judged, "node", m), "state");
+        json_t *const values[] = {
+            json_object_get(m, "node"),
+            json_object_get(m, "address"),
+            state_text(m),
+            is_brief ? verdict : json_object_get(m, "applied_index"),
+            json_integer(lag < 0 ? 0 : lag),
+            json_sprintf("%+lld ms", member_number(m, "skew_ms")),
+            verdict,
+        };
+
+        if (t != NULL) {
+            (void)table_add(t, values);
+        }
+        json_decref(values[2]);
+        json_decref(values[4]);
+        json_decref(values[5]);
+    }
+    print_section(t);
+}
+
+/* Lists who answers in @service, as the node has judged and worded it. */
+static void put_answering(struct strbuf *list, const json_t *service)
+{
+    size_t i = 0;
+    json_t *n = NULL;
+
+    json_array_foreach(json_object_get(service, "nodes"), i, n)
+    {
+        if (member_is_true(n, "answers")) {
+            strbuf_separate(list, ", ");
+            strbuf_printf(list, "%lld %s", member_number(n, "node"), member_text(n, "text"));
+        }
+    }
+}
+
+/* Returns the ANSWERS column, such as "1 with 192.168.1.2, 2 after 10.0 s": the serving nodes,
+ * their delays, and the holder of the service address. */
+static json_t *answering(const json_t *s, const json_t *network, bool is_v6)
+{
+    const json_t *judged = find_same(json_object_get(s, "service"), "network", network);
+    const char *service =
+        json_string_value(json_object_get(network, is_v6 ? "service_address6" : "service_address"));
+    char text[ANSWERS_MAX];
+    struct strbuf list = strbuf_of(text, sizeof text);
+    size_t i = 0;
+    json_t *n = NULL;
+
+    json_array_foreach(json_object_get(network, is_v6 ? "nodes6" : "nodes"), i, n)
+    {
+        long long ms = member_number(n, "effective_ms");
+        bool is_for_relays = member_is_true(n, "relays_only");
+        const json_t *answers =
+            json_object_get(/* nodes before 0.7.0 do not send it */
+                            find_same(json_object_get(judged, "nodes"), "node", n),
+                            is_v6 ? "answers6" : "answers4");
+
+        if (json_is_false(answers) || (!member_is_true(n, "serving") && !is_for_relays)) {
+            continue;
+        }
+        strbuf_separate(&list, ", ");
+        strbuf_printf(
+            &list, "%lld%s", member_number(n, "node"), is_for_relays ? " relays only" : "");
+        if (service != NULL && member_is_true(n, "holds_service_address")) {
+            strbuf_printf(&list, " with %s", service);
+        }
+        if (ms > 0) {
+            strbuf_printf(&list, " after %lld.%lld s", ms / 1000, ms % 1000 / 100);
+        }
+    }
+    if (text[0] == '\0' && !member_is_true(s, "majority")) {
+        put_answering(&list, judged);
+    }
+    if (text[0] == '\0') { /* a node that has just started waits a moment for its peers */
+        return json_string(member_is_true(network, "early") ? "nobody yet" : "nobody");
+    }
+    return json_string(text);
+}
+
+static const char *link_state(const json_t *network)
+{
+    if (!member_is_true(network, "up")) {
+        return "down";
+    }
+    if (!member_is_true(network, "open")) {
+        return "closed";
+    }
+    if (member_is_true(network, "relays_only")) {
+        return "relays only";
+    }
+    return member_is_true(network, "configured") ? "open" : "not in the settings";
+}
+
+static void add_v6(struct table *t, const json_t *s, const json_t *network)
+{
+    json_t *const values[] = {
+        json_object_get(network, "network"),
+        json_object_get(network, "interface"),
+        json_string(
+            !member_is_true(network, "up")     ? "down"
+            : member_is_true(network, "open6") ? "open"
+                                               : "closed"),
+        json_string("IPv6"),
+        answering(s, network, true),
+    };
+
+    (void)table_add(t, values);
+    for (unsigned i = 2; i < ARRAY_LENGTH(values); i++) {
+        json_decref(values[i]);
+    }
+}
+
+static void add_relayed(struct table *t, const json_t *network)
+{
+    char text[ANSWERS_MAX];
+    struct strbuf list = strbuf_of(text, sizeof text);
+
+    put_answering(&list, network);
+
+    json_t *const values[] = {
+        json_object_get(network, "network"),
+        json_string("-"),
+        json_string("relayed"),
+        json_string("-"),
+        json_string(list.n == 0 ? "nobody" : text),
+    };
+
+    (void)table_add(t, values);
+    for (unsigned i = 1; i < ARRAY_LENGTH(values); i++) {
+        json_decref(values[i]);
+    }
+}
+
+static void print_networks(const json_t *s)
+{
+    static const char *const names[] = { "NETWORK", "INTERFACE", "LINK", "ADDRESS", "ANSWERS" };
+    struct table *t = table_new(names, ARRAY_LENGTH(names));
+    size_t i = 0;
+    json_t *n = NULL;
+
+    json_array_foreach(json_object_get(s, "networks"), i, n)
+    {
+        json_t *const values[] = {
+            json_object_get(n, "network"), json_object_get(n, "interface"),
+            json_string(link_state(n)),    json_object_get(n, "address"),
+            answering(s, n, false),
+        };
+
+        if (t != NULL && (member_is_true(n, "ipv4") || !member_is_true(n, "ipv6"))) {
+            (void)table_add(t, values);
+        }
+        json_decref(values[2]);
+        json_decref(values[4]);
+        if (t != NULL && member_is_true(n, "ipv6")) {
+            add_v6(t, s, n);
+        }
+    }
+    json_array_foreach(json_object_get(s, "service"), i, n)
+    {
+        if (t != NULL && member_is_true(n, "relayed") && !member_is_true(n, "awaits_relay")) {
+            add_relayed(t, n);
+        }
+    }
+    print_section(t);
+}
+
+/* Orders pools by their free share, the fullest first. */
+static int by_free_share(const void *a, const void *b)
+{
+    const json_t *x = *(json_t *const *)a;
+    const json_t *y = *(json_t *const *)b;
+    long long of_x = member_number(x, "free") * member_number(y, "size");
+    long long of_y = member_number(y, "free") * member_number(x, "size");
+
+    return of_x < of_y ? -1 : of_x > of_y;
+}
+
+static void add_pool(struct table *t, const json_t *pool)
+{
+    static const char *const keys[POOL_COLUMNS] = { "first_address", "last_address", "size",
+                                                    "used",          "reserved",     "free",
+                                                    "spare",         "closed" };
+    json_t *values[POOL_COLUMNS];
+
+    for (unsigned k = 0; k < POOL_COLUMNS; k++) {
+        values[k] = json_object_get(pool, keys[k]);
+    }
+    (void)table_add(t, values);
+}
+
+/* A terminal gets only the fullest pools if there are many. A pipe gets all. */
+static void print_pools(const json_t *s)
+{
+    const bool is_terminal = table_terminal_width(stdout) > 0;
+    const char *spare = is_terminal ? "SPARE" : "FREE AS SPARE";
+    const char *closed = is_terminal ? "FREEING" : "BEING FREED";
+    const char *const names[] = { "POOL", "", "SIZE", "USED", "RESERVED", "FREE", spare, closed };
+    const json_t *pools = json_object_get(s, "pools");
+    size_t n = json_array_size(pools);
+    bool is_long = n > POOLS_ON_SCREEN && is_terminal;
+    size_t n_shown = is_long ? POOLS_ON_SCREEN : n;
+    bool has_spares = json_array_size(json_object_get(s, "spares")) > 0;
+    bool has_closed = member_number(json_object_get(s, "holds"), "closed") > 0;
+    json_t **sorted = calloc(n + 1, sizeof(json_t *));
+    struct table *t = n == 0 || sorted == NULL ? NULL
+                                               : table_new(
+                                                     names,
+                                                     POOL_COLUMNS - (has_closed   ? 0
+                                                                     : has_spares ? 1
+                                                                                  : 2));
+
+    for (size_t i = 0; i < n && t != NULL; i++) {
+        sorted[i] = json_array_get(pools, i);
+    }
+    if (is_long && t != NULL) {
+        qsort(sorted, n, sizeof(json_t *), by_free_share);
+    }
+    for (size_t i = 0; i < n_shown && t != NULL; i++) {
+        add_pool(t, sorted[i]);
+    }
+    print_section(t);
+    if (is_long) {
+        (void)printf(
+            "and %zu pools that have more free addresses: leasehold sql 'select * from pools'\n",
+            n - n_shown);
+    }
+    free(sorted);
+}
+
+static void print_event_table(const json_t *s)
+{
+    static const char *const names[] = { "EVENT", "TIME", "NODE", "WHAT" };
+    struct table *t = table_new(names, ARRAY_LENGTH(names));
+    size_t i = 0;
+    json_t *e = NULL;
+
+    json_array_foreach(json_object_get(s, "events"), i, e)
+    {
+        json_t *const values[] = {
+            json_object_get(e, "kind"),
+            event_time(e),
+            json_object_get(e, "node"),
+            event_fields(e),
+        };
+
+        if (t != NULL) {
+            (void)table_add(t, values);
+        }
+        json_decref(values[1]);
+        json_decref(values[3]);
+    }
+    if (i > 0) {
+        print_section(t);
+    } else {
+        (void)table_free(t);
+    }
+}
+
+static void print_events(const json_t *s)
+{
+    const json_t *events = json_object_get(s, "events");
+
+    if (!event_has_words(json_array_get(events, 0))) {
+        print_event_table(s);
+        return;
+    }
+    (void)putchar('\n');
+    for (size_t i = 0; i < json_array_size(events); i++) {
+        event_print_words(json_array_get(events, i));
+    }
+}
+
+static int show(const struct ctl_line *line, enum table_format format)
+{
+    const bool is_brief =
+        table_terminal_width(stdout) > 0 && line->values[CTL_OPTION_VERBOSE] == NULL;
+    struct node_response answer;
+    int exit = node_get_status(ctl_socket(line), NODE_PRINT_ERRORS, &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    if (format == TABLE_JSON) {
+        (void)json_dumpf(answer.body, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII);
+        (void)putchar('\n');
+    } else {
+        print_verdict(answer.body);
+        if (table_terminal_width(stdout) > 0) {
+            print_alerts_with_steps(answer.body, is_brief);
+            print_head(answer.body, is_brief);
+        } else {
+            print_head(answer.body, is_brief);
+            print_alerts(answer.body);
+        }
+        ctl_print_file_notes(answer.body);
+        snapshot_secrets_advise(answer.body);
+        print_members(answer.body, is_brief);
+        if (member_is_true(answer.body, "is_witness")) {
+            (void)puts("\nThis node is a witness: it stores the leases and votes, but answers no "
+                       "clients.");
+        } else {
+            print_networks(answer.body);
+        }
+        print_pools(answer.body);
+        pools6_print(json_object_get(answer.body, "pools6"));
+        prefix_values_print(json_object_get(answer.body, "named_prefixes"));
+        refused_print(json_object_get(answer.body, "refused"), true);
+        print_events(answer.body);
+    }
+    node_response_deinit(&answer);
+    (void)fflush(stdout);
+    return CTL_DONE;
+}
+
+/* Repeats the status until interrupted, also while the node is down: it may come back. */
+static int watch(const struct ctl_line *line, enum table_format format)
+{
+    while (!ferror(stdout)) {
+        if (table_terminal_width(stdout) > 0) {
+            (void)fputs("\033[H\033[2J", stdout); /* cursor home, clear screen */
+        }
+        (void)show(line, format);
+        ctl_pause(WATCH_S * 1000);
+    }
+    return CTL_DONE;
+}
+
+/* Exit codes by the convention of monitoring plugins. */
+enum { CHECK_OK, CHECK_WARNING, CHECK_CRITICAL };
+
+static int grade_of(const json_t *alert)
+{
+    if (member_is_true(alert, "intended")) {
+        return CHECK_OK;
+    }
+    return strcmp(member_text(alert, "severity"), "critical") == 0 ? CHECK_CRITICAL : CHECK_WARNING;
+}
+
+/* Prints one line for --check: the overall state, then the alerts, critical ones first. */
+static int check(const struct ctl_line *line)
+{
+    static const char *const words[] = { "OK", "WARNING", "CRITICAL" };
+    struct node_response answer;
+    int worst = CHECK_OK;
+    size_t i = 0;
+    json_t *a = NULL;
+
+    if (node_get_status(ctl_socket(line), NODE_PRINT_ERRORS, &answer) != CTL_DONE) {
+        (void)puts("CRITICAL: the node does not answer");
+        return CHECK_CRITICAL;
+    }
+
+    const json_t *alerts = json_object_get(answer.body, "alerts");
+
+    json_array_foreach(alerts, i, a)
+    {
+        const int grade = grade_of(a);
+
+        worst = grade > worst ? grade : worst;
+    }
+    (void)printf(
+        "%s: cluster %s, node %lld",
+        words[worst],
+        member_text(answer.body, "cluster"),
+        member_number(answer.body, "node"));
+    for (int grade = CHECK_CRITICAL; grade > CHECK_OK; grade--) {
+        json_array_foreach(alerts, i, a)
+        {
+            if (grade_of(a) == grade) {
+                char *text = table_text(member_text(a, "text"));
+
+                (void)printf("; %s", text == NULL ? "" : text);
+                free(text);
+            }
+        }
+    }
+    (void)putchar('\n');
+    node_response_deinit(&answer);
+    return fflush(stdout) == 0 ? worst : CHECK_CRITICAL;
+}
+
+int ctl_status(const struct ctl_line *line)
+{
+    enum table_format format = TABLE_HUMAN;
+
+    if (line->values[CTL_OPTION_CHECK] != NULL) {
+        return check(line);
+    }
+
+    if (!table_format_of(line, &format) || format == TABLE_CSV) {
+        return ctl_fail(CTL_USAGE, "status is printed as table or json");
+    }
+    return line->values[CTL_OPTION_WATCH] == NULL ? show(line, format) : watch(line, format);
+}

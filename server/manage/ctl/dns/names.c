@@ -1,0 +1,57 @@
+#include "server/manage/ctl/dns/names.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/manage/ctl/api/listing.h"
+#include "server/manage/ctl/output/event_text.h"
+#include "server/services/json/member.h"
+
+/* `leasehold names list` and `names hosts`: the DNS names as a table or as a hosts file. */
+
+static const char *const headings[] = { "NAME", "ADDRESS", "MACHINE", "SINCE", "IN DNS" };
+
+static void cells(const json_t *row, json_t **ret_cells)
+{
+    const char *address = member_text(row, "address");
+
+    ret_cells[0] = json_sprintf("%s.%s", member_text(row, "name"), member_text(row, "zone"));
+    ret_cells[1] = json_string(address[0] != '\0' ? address : member_text(row, "target"));
+    ret_cells[2] = json_string(member_text(row, "machine"));
+    ret_cells[3] = row_time(row, "since");
+    ret_cells[4] = json_string(json_integer_value(json_object_get(row, "in_dns")) ? "yes" : "no");
+}
+
+static const struct listing_kind names = {
+    .route = REQUEST(list_names),
+    .member = "names",
+    .headings = headings,
+    .n_columns = ARRAY_LENGTH(headings),
+    .cells = cells,
+};
+
+int ctl_names_list(const struct ctl_line *line)
+{
+    return ctl_list(line, &names);
+}
+
+/* Skips aliases (CNAME records): a hosts file can hold only addresses. */
+static bool print_host(void *data, const json_t *row)
+{
+    const char *name = member_text(row, "name");
+    const char *address = member_text(row, "address");
+
+    (void)data;
+    return address[0] == '\0' ||
+           printf("%s %s.%s %s\n", address, name, member_text(row, "zone"), name) > 0;
+}
+
+int ctl_names_hosts(const struct ctl_line *line)
+{
+    int exit = ctl_list_each(line, &names, print_host, NULL);
+
+    return exit == CTL_DONE && fflush(stdout) != 0
+               ? ctl_fail(CTL_REFUSED, "standard output cannot be written")
+               : exit;
+}

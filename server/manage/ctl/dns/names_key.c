@@ -1,0 +1,89 @@
+#include "server/manage/ctl/dns/names_key.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/config/read_file.h"
+#include "server/manage/ctl/api/change.h"
+#include "server/manage/ctl/api/listing.h"
+#include "server/manage/ctl/dns/names.h"
+#include "server/services/dns/update/tsig_keys.h"
+
+/* `leasehold names key`: the TSIG keys for DDNS that the cluster keeps for all nodes. */
+
+/* Makes the request's body from the keys in @text, without its comments, which may have any
+ * encoding. Errors are printed under the name @source. Returns the exit code. */
+static int make_body(const char *source, struct bytes text, json_t **ret_body)
+{
+    static struct tsig_keys keys; /* these two are too large for the stack */
+    static char statements[TSIG_KEYS_MAX * TSIG_STATEMENT_MAX];
+    char *end = statements;
+
+    tsig_keys_parse(text, &keys);
+    if (keys.problem[0] != '\0') {
+        return ctl_fail(CTL_REFUSED, "%s: %s", source, keys.problem);
+    }
+    for (unsigned i = 0; i < keys.n; i++) {
+        end += strlen(tsig_key_format(&keys.at[i], end));
+    }
+    *ret_body = json_pack("{s:s}", "text", statements);
+    return *ret_body == NULL ? ctl_fail(CTL_REFUSED, "out of memory") : CTL_DONE;
+}
+
+int names_key_store(const struct ctl_line *line, struct bytes text)
+{
+    json_auto_t *body = NULL;
+    struct node_response answer;
+    int exit = make_body("the TSIG keys", text, &body);
+
+    exit = exit == CTL_DONE ? ctl_call(line, REQUEST(add_dns_keys), NULL, body, &answer) : exit;
+    if (exit == CTL_DONE) {
+        node_response_deinit(&answer);
+    }
+    return exit;
+}
+
+int ctl_names_key_add(const struct ctl_line *line)
+{
+    const struct node_request request = { .route = REQUEST(add_dns_keys) };
+    const char *path = line->arguments[0];
+    json_auto_t *body = NULL;
+    uint8_t *text = NULL;
+    size_t n = 0;
+    const int r = config_read_text(path, TSIG_FILE_MAX, &text, &n);
+
+    if (r != 0) {
+        return ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, TSIG_FILE_MAX));
+    }
+
+    const int exit = make_body(path, bytes_of(text, n), &body);
+
+    free(text);
+    return exit == CTL_DONE ? ctl_change(line, &request, body, "stored for all nodes") : exit;
+}
+
+static void cells_of(const json_t *row, json_t **ret_cells)
+{
+    ret_cells[0] = json_incref(json_object_get(row, "name"));
+    ret_cells[1] = json_incref(json_object_get(row, "algorithm"));
+    ret_cells[2] = json_incref(json_object_get(row, "author"));
+}
+
+int ctl_names_key_list(const struct ctl_line *line)
+{
+    static const char *const headings[] = { "NAME", "ALGORITHM", "AUTHOR" };
+    const struct listing_kind kind = {
+        REQUEST(list_dns_keys), "keys", headings, ARRAY_LENGTH(headings), cells_of
+    };
+
+    return ctl_list(line, &kind);
+}
+
+/* The name may be longer than other commands' arguments, so it is left to the node to check. */
+int ctl_names_key_remove(const struct ctl_line *line)
+{
+    const char *const values[NODE_VALUES_MAX] = { line->arguments[0] };
+
+    return ctl_change_at(line, values);
+}

@@ -1,0 +1,29 @@
+#ifndef SERVER_CTL_INIT_HOME_H
+#define SERVER_CTL_INIT_HOME_H
+
+#include "server/config/node_file.h"
+#include "server/config/node_home.h"
+#include "server/manage/ctl/cluster/as_owner.h"
+
+/* Makes this host a node that keeps its own files (server/config/node_home.h). The functions print
+ * any error, and return the exit code. */
+
+/* Creates the directories, and becomes their owner. On success, call as_owner_end() later. */
+int home_enter(struct as_owner *before);
+
+/* Refuses a host that is or was a node. */
+int home_check_unused(void);
+
+/* The same, and removes what an unfinished set-up has left. */
+int home_clear(void);
+
+/* Returns whether a server waits in the set-up mode. It takes a node.yaml as soon as it appears. */
+bool home_is_waiting(void);
+
+/* Returns the port for HTTPS: that of a waiting server's page, else a free one. */
+uint16_t home_web_port(void);
+
+/* Starts the service, unless a server runs already, and waits until the node answers. */
+int home_start_node(void);
+
+#endif

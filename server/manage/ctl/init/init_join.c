@@ -1,0 +1,232 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "server/config/node_home.h"
+#include "server/config/read_file.h"
+#include "server/manage/ctl/common/server_file.h"
+#include "server/manage/ctl/init/first_files.h"
+#include "server/manage/ctl/init/init_answers.h"
+#include "server/manage/ctl/init/init_backup.h"
+#include "server/manage/ctl/init/init_members.h"
+#include "server/manage/ctl/init/init_parts.h"
+#include "server/manage/ctl/init/init_web.h"
+#include "server/manage/ctl/init/init_witness.h"
+
+/*
+ * `leasehold init --join`: creates the files of new nodes for the cluster of this host's node.
+ *
+ * It also adds the new members and `join: yes` to this node's own node.yaml. Otherwise a first node
+ * that lost its disk would bootstrap a second cluster, and hand out addresses that the others have
+ * leased (split brain).
+ */
+enum { ENDPOINT_MAX = IP4_TEXT_MAX + 8 };
+
+struct own_file {
+    char path[PATH_MAX + 16];
+    uint8_t *text;
+    size_t n;
+    struct node_file *node;
+};
+
+struct new_nodes {
+    struct ip4 addresses[MEMBERS_MAX + 1];
+    unsigned n;
+    bool has_witness; /* it is the last one */
+};
+
+static int read_own(const struct init *i, struct own_file *own)
+{
+    struct config_problems *problems = calloc(1, sizeof *problems);
+    int r;
+
+    (void)snprintf(own->path, sizeof own->path, "%s/node.yaml", i->dir);
+    r = config_read_text(own->path, CONFIG_TEXT_MAX, &own->text, &own->n);
+    if (r > 0) {
+        (void)ctl_fail(
+            0,
+            "%s: %s; next step: %s",
+            own->path,
+            config_read_error(r, CONFIG_TEXT_MAX),
+            node_home_is_in_use() ? "leasehold node invite, because this host's cluster has no CA"
+                                  : "run this on a host whose node is in the cluster");
+    } else if (r == 0 && problems != NULL) {
+        r = node_file_parse(bytes_of(own->text, own->n), problems, &own->node);
+        if (r == NODE_FILE_INVALID) {
+            (void)ctl_fail(0, "next step: leasehold settings check %s", own->path);
+        }
+    }
+    free(problems);
+    return own->node != NULL ? CTL_DONE : ctl_fail(CTL_REFUSED, "no node joins");
+}
+
+/* Returns the first node number above @after for which the CA's directory has no certificate. */
+static uint32_t find_number(const struct init *i, uint32_t after)
+{
+    char path[PATH_MAX + 32];
+
+    do {
+        after++;
+        (void)snprintf(path, sizeof path, "%s/node-%u.pem", i->pki, after);
+    } while (access(path, F_OK) == 0);
+    return after;
+}
+
+/* Rewrites this node's node.yaml. If that was edited by hand, only prints what to change. */
+static int write_own(const struct init *i, const struct own_file *own, const struct node_config *c)
+{
+    char *before = first_files_node(&own->node->value);
+    char *after = init_node_text(c);
+    bool is_ours =
+        before != NULL && strlen(before) == own->n && memcmp(before, own->text, own->n) == 0;
+    int exit = after == NULL ? CTL_REFUSED : CTL_DONE;
+
+    if (exit == CTL_DONE && is_ours) {
+        exit = server_file_write(own->path, bytes_of_text(after));
+    } else if (exit == CTL_DONE) {
+        (void)ctl_fail(
+            0,
+            "%s was changed by hand: write \"join: yes\" and the members of %s/node-%u/node.yaml "
+            "into its section cluster, so that this node can never begin another cluster",
+            own->path,
+            i->pki,
+            c->members[c->n_members - 1].id);
+    }
+    free(before);
+    free(after);
+    return exit;
+}
+
+/* Writes the files of one new node, the last member of @c, and adds the commands that deploy it. */
+static int write_new(struct init *i, const struct node_config *c, uint32_t former)
+{
+    int exit = init_check_free(i, c->node);
+
+    if (exit == CTL_DONE && former != 0) {
+        exit = init_next_set_aside(i, c, former);
+    }
+    exit = exit == CTL_DONE ? init_write_node(i, c, NULL) : exit;
+    init_next_copy(i, c);
+    init_next(i, "leasehold node add %u %s", c->node, node_text(c->listen));
+    return exit;
+}
+
+static int write_joining(
+    struct init *i,
+    const struct own_file *own,
+    struct init_members *m,
+    const struct new_nodes *added)
+{
+    const struct ip4 *addresses = added->addresses;
+    const struct node_config *old = &own->node->value;
+    const char *port = strrchr(node_text(old->listen), ':');
+    char endpoints[MEMBERS_MAX][ENDPOINT_MAX];
+    struct node_config c = *old;
+    struct init_tls_paths paths;
+    struct init_web_texts texts;
+    int exit = CTL_DONE;
+
+    c.members = m->list;
+    c.joins = true;
+    c.tls = init_tls(i, &paths);
+    c.links_are_auto = old->links_are_auto || node_is_witness(old); /* a witness has none to copy */
+    for (unsigned k = 0; k < added->n && exit == CTL_DONE; k++) {
+        char address[IP4_TEXT_MAX];
+
+        (void)snprintf(endpoints[k], ENDPOINT_MAX, "%s%s", ip4_format(addresses[k], address), port);
+        m->last = find_number(i, m->last);
+        c.node = m->last;
+        c.listen = bytes_of_text(endpoints[k]);
+        c.https = init_web(i, &c, addresses[k], &texts);
+        m->list[m->n++] = (struct node_member){ c.node, c.listen };
+        c.n_members = m->n;
+        c = added->has_witness && k + 1 == added->n ? init_witness_config(&c) : c;
+        exit = write_new(i, &c, init_members_former(m, old, addresses[k]));
+    }
+    c.node = old->node;
+    c.listen = old->listen;
+    c.tls = old->tls;
+    c.https = old->https;
+    c.links_are_auto = old->links_are_auto;
+    c.n_links = old->n_links;
+    return exit == CTL_DONE ? write_own(i, own, &c) : exit;
+}
+
+/* Fetches the members into @m, and appends the witness, if any, to @added. Returns the exit
+ * code. */
+static int find_members(
+    const struct init *i,
+    const struct node_config *own,
+    struct new_nodes *added,
+    struct init_members *m)
+{
+    struct ip4 witness = IP4_ANY;
+    int exit = init_members_find(own, added->addresses, added->n, m);
+    const struct init_witness_join j = {
+        .servers = added->addresses,
+        .n = added->n,
+        .n_members = init_members_count(m),
+        .n_servers = init_members_count_servers(m),
+    };
+
+    exit = exit == CTL_DONE ? init_witness_choose_joining(i->line, &j, &witness) : exit;
+    if (exit != CTL_DONE || ip4_is_any(witness)) {
+        return exit;
+    }
+    added->addresses[added->n++] = witness;
+    added->has_witness = true;
+    init_members_deinit(m); /* the list depends on the new addresses */
+    return init_members_find(own, added->addresses, added->n, m);
+}
+
+int init_join(struct init *i)
+{
+    struct own_file own = { .n = 0 };
+    struct init_members members = { .n = 0 };
+    const char *servers = i->line->values[CTL_OPTION_JOIN]; /* NULL: only a witness joins */
+    struct new_nodes added = { .n = 0 };
+    int exit = CTL_DONE;
+
+    added.n = servers == NULL ? 0 : init_read_addresses(servers, added.addresses, MEMBERS_MAX);
+    if (servers != NULL && added.n == 0) {
+        return ctl_fail(
+            CTL_USAGE, "--join: expected the addresses of new nodes, like 10.0.0.2,10.0.0.3");
+    }
+    if (i->line->values[CTL_OPTION_NOTIFY] != NULL) {
+        return ctl_fail(
+            CTL_USAGE,
+            "--notify: with --join, new nodes get the receivers of this host's node.yaml");
+    }
+    if (i->line->values[CTL_OPTION_SERVICE_ADDRESS] != NULL) {
+        return ctl_fail(
+            CTL_USAGE,
+            "--service-address: with --join, new nodes get that of this host's node.yaml");
+    }
+    exit = read_own(i, &own);
+    if (exit == CTL_DONE && own.node->value.is_plain) {
+        exit = ctl_fail(
+            CTL_REFUSED, "%s has tls: none; next step: give this node a certificate", own.path);
+    }
+    if (exit == CTL_DONE && own.node->value.tls.is_auto) {
+        exit = ctl_fail(
+            CTL_REFUSED, "nodes join this cluster by a token; next step: leasehold node invite");
+    }
+    exit = exit == CTL_DONE ? find_members(i, &own.node->value, &added, &members) : exit;
+    if (exit == CTL_DONE && servers != NULL) {
+        exit = init_web_choose_port(i, init_web_port_of(&own.node->value));
+    }
+    exit = exit == CTL_DONE ? init_backup_choose(i) : exit;
+    if (exit == CTL_DONE) {
+        (void)snprintf(i->cluster, sizeof i->cluster, "%s", node_text(own.node->value.cluster));
+        i->service_address = own.node->value.https.service_address;
+        i->is_pair = init_members_count(&members) + added.n == 2;
+        exit = write_joining(i, &own, &members, &added);
+        init_next(i, "leasehold node list");
+        init_web_next(i, own.node->value.https.address.n > 0 ? IP4_ANY : added.addresses[0]);
+    }
+    init_members_deinit(&members);
+    own.node = node_file_free(own.node);
+    free(own.text);
+    return exit;
+}

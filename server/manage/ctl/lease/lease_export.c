@@ -1,0 +1,198 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/import/export/export.h"
+#include "server/import/export/leases.h"
+#include "server/import/export/rsc.h"
+#include "server/manage/admin/reservations/csv_write.h"
+#include "server/manage/ctl/api/settings_resolve.h"
+#include "server/manage/ctl/api/settings_text.h"
+#include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/lease/lease_pages.h"
+#include "server/manage/ctl/output/export_file.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/services/json/member.h"
+
+/* `leasehold lease export`. The formats of other servers are in server/import/export. */
+
+/* --- CSV and JSON --- */
+
+static const char *const columns[] = {
+    "address",    "network",    "state",      "hw_address", "client_id",    "hostname",
+    "started_at", "renewed_at", "expires_at", "relay",      "vendor_class", NULL,
+};
+
+static const char *const columns6[] = {
+    "address",    "prefix_length", "kind",       "network",      "state",
+    "duid",       "iaid",          "hw_address", "hostname",     "started_at",
+    "renewed_at", "expires_at",    "relay",      "vendor_class", NULL,
+};
+
+static bool is_ipv6(const struct ctl_line *line)
+{
+    return line->values[CTL_OPTION_FAMILY6] != NULL;
+}
+
+static bool write_csv(struct lease_export *e, const json_t *lease)
+{
+    const char *const *names = e->is_ipv6 ? columns6 : columns;
+
+    for (unsigned i = 0; names[i] != NULL; i++) {
+        const json_t *value = json_object_get(lease, names[i]);
+        char *text = json_is_integer(value) ? json_dumps(value, JSON_ENCODE_ANY)
+                                            : table_text(member_text(lease, names[i]));
+
+        if (text == NULL) {
+            return false;
+        }
+        (void)fputs(i == 0 ? "" : ",", e->to);
+        csv_put_text(e->to, text, true);
+        free(text);
+    }
+    (void)fputc('\n', e->to);
+    return true;
+}
+
+static void write_csv_header(struct lease_export *e)
+{
+    const char *const *names = e->is_ipv6 ? columns6 : columns;
+
+    for (unsigned i = 0; names[i] != NULL; i++) {
+        (void)fprintf(e->to, "%s%s", i == 0 ? "" : ",", names[i]);
+    }
+    (void)fputc('\n', e->to);
+}
+
+static bool write_json(struct lease_export *e, const json_t *lease)
+{
+    (void)fputs(e->n == 0 ? "\n" : ",\n", e->to);
+    return json_dumpf(lease, e->to, JSON_COMPACT | JSON_ENSURE_ASCII) == 0;
+}
+
+/* --- the table of formats --- */
+
+static const struct format {
+    const char *name, *header, *footer;
+    void (*begin)(struct lease_export *e); /* called after the header; may be NULL */
+    bool (*write)(struct lease_export *e, const json_t *lease);
+} formats[] = {
+    { "kea",  "",  "",      lease_export_begin_kea, lease_export_kea },
+    { "isc",  "",  "",      NULL,                   lease_export_isc },
+    { "rsc",  "",  "",      lease_export_begin_rsc, lease_export_rsc },
+    { "csv",  "",  "",      write_csv_header,       write_csv        },
+    { "json", "[", "\n]\n", NULL,                   write_json       },
+};
+
+static const struct format formats6[ARRAY_LENGTH(formats)] = {
+    { "kea",  "",  "",      lease_export_begin_kea6, lease_export_kea6 },
+    { "isc",  "",  "",      lease_export_begin_isc6, lease_export_isc6 },
+    { "rsc",  "",  "",      lease_export_begin_rsc,  lease_export_rsc6 },
+    { "csv",  "",  "",      write_csv_header,        write_csv         },
+    { "json", "[", "\n]\n", NULL,                    write_json        },
+};
+
+static const struct format *format_of(const struct ctl_line *line)
+{
+    const char *name = ctl_wants_json(line) ? "json" : line->values[CTL_OPTION_FORMAT];
+    const struct format *all = is_ipv6(line) ? formats6 : formats;
+
+    for (size_t i = 0; name != NULL && i < ARRAY_LENGTH(formats); i++) {
+        if (strcmp(name, all[i].name) == 0) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
+
+struct export_run {
+    const struct format *format;
+    struct lease_export e;
+    struct duid duid;
+};
+
+static bool take(void *data, const json_t *lease)
+{
+    struct export_run *run = data;
+
+    if (json_object_get(lease, "duid") != NULL && !run->e.is_ipv6 &&
+        run->format->write != write_json) {
+        (void)ctl_fail(0, "--where has found IPv6 leases; add --ipv6 for a file of those");
+        return false;
+    }
+    if (!run->format->write(&run->e, lease)) {
+        (void)ctl_fail(0, "out of memory, or more than %d subnets", EXPORT_SUBNETS_MAX);
+        return false;
+    }
+    run->e.n++;
+    return true;
+}
+
+/* Prints the subnet ids that were used, which must match those in Kea's configuration. */
+static void print_subnets(const struct lease_export *e)
+{
+    for (unsigned i = 0; i < e->n_subnets; i++) {
+        (void)fprintf(stderr, "subnet_id %u is %s\n", e->ids[i], e->subnets[i]);
+    }
+}
+
+static int run_export(const struct ctl_line *line, struct export_run *run)
+{
+    const struct settings *settings = run->e.settings;
+    int exit = CTL_DONE;
+
+    if (run->format->write == lease_export_isc6 && ctl_get_server_duid(line, &run->duid)) {
+        run->e.server_duid = duid_bytes(&run->duid);
+    }
+    (void)fputs(run->format->header, run->e.to);
+    if (run->format->begin != NULL) {
+        run->format->begin(&run->e);
+    }
+    exit = lease_pages(line, UINT64_MAX, take, run);
+    if (exit == CTL_DONE) {
+        (void)fputs(run->format->footer, run->e.to);
+        print_subnets(&run->e);
+    }
+    if (exit == CTL_DONE && run->format->begin == lease_export_begin_rsc && line->n_map == 0) {
+        (void)ctl_fail(0, EXPORT_RSC_ADVICE);
+    }
+    if (exit == CTL_DONE && !is_ipv6(line) && settings != NULL && export_has_ipv6(settings)) {
+        (void)ctl_fail(0, "these are the IPv4 leases; --ipv6 writes the others");
+    }
+    lease_export_deinit(&run->e);
+    return exit;
+}
+
+int ctl_lease_export(const struct ctl_line *line)
+{
+    const struct format *format = format_of(line);
+    struct export_run *run = NULL;
+    int exit = CTL_USAGE;
+
+    if (format == NULL) {
+        return ctl_fail(CTL_USAGE, "lease export needs --format kea, isc, rsc, csv or json");
+    }
+
+    CLEANUP(settings_file_freep) struct settings_file *file = ctl_try_settings(line);
+    const struct settings *settings = file == NULL ? NULL : &file->value;
+
+    exit = import_check_way_back(line, format->begin == lease_export_begin_rsc, settings);
+    if (exit == CTL_DONE && file != NULL && is_ipv6(line)) {
+        exit = ctl_resolve_settings(line, file);
+    }
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    run = calloc(1, sizeof *run);
+    if (run == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    run->format = format;
+    run->e.settings = settings;
+    run->e.map = (struct rsc_map){ line->map, line->n_map };
+    run->e.is_ipv6 = is_ipv6(line);
+    run->e.to = export_open(line, EXPORT_FOR_OWNER);
+    exit = run->e.to == NULL ? CTL_REFUSED : export_close(line, run->e.to, run_export(line, run));
+    free(run);
+    return exit;
+}

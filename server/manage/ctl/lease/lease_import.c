@@ -1,0 +1,491 @@
+#include "server/manage/ctl/lease/lease_import.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "proto/command.h"
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/settings_text.h"
+#include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/reservation/reservation_import.h"
+
+/*
+ * `leasehold lease import`: loads the leases of another server into the running cluster.
+ *
+ * All leases first go to the node as a dry run, in chunks that fit one log entry. They are
+ * imported, in chunks of the same size, only if none is refused or --partial is given. The node
+ * validates them in server/manage/admin/leases/lease_import.c.
+ */
+enum {
+    CHUNK = BATCH_COMMANDS_MAX,
+    PROGRESS_ROWS = 10000, /* leases between two progress lines */
+    NAMES_MAX = 4096,      /* distinct network names */
+};
+
+enum disposition {
+    DISPOSITION_UNKNOWN,
+    DISPOSITION_NEW,        /* was imported, or would be */
+    DISPOSITION_SAME,       /* the cluster has this lease, or a newer one */
+    DISPOSITION_SUPERSEDED, /* the file has a newer lease of this client in the network */
+    DISPOSITION_REFUSED,
+    DISPOSITIONS,
+};
+
+struct row {
+    const struct plan_lease *lease;
+    struct bytes client; /* the client's key */
+    const char *network; /* from the node; interned, so pointers can be compared */
+    enum disposition disposition;
+    char *detail; /* why it was refused; malloc()ed */
+};
+
+struct import_run {
+    const struct ctl_line *line;
+    const char *path;
+    struct plan *plan;
+    struct row *rows;
+    unsigned n_rows;
+    unsigned n_networks;
+    const char *networks[NAMES_MAX];
+    unsigned n[DISPOSITIONS];
+    unsigned n_remembered; /* new leases that have already ended */
+    struct instant now;
+};
+
+/* --- rows --- */
+
+/* Returns the key of an IPv6 lease. An IA may have one address per /64, and one prefix. */
+static struct bytes key6_of(struct plan *p, const struct plan_lease *l)
+{
+    size_t size = 1 + sizeof(uint64_t) + sizeof(uint32_t) + l->client_id.n;
+    uint8_t *key = arena_alloc(&p->arena, size);
+    struct writer out = writer_of(key, key == NULL ? 0 : size);
+
+    writer_u8(&out, l->ipv6->is_delegated);
+    writer_u64(&out, l->ipv6->is_delegated ? 0 : ip6_high(l->ipv6->prefix.address));
+    writer_u32(&out, l->ipv6->iaid);
+    writer_bytes(&out, l->client_id);
+    return writer_done(&out);
+}
+
+/* Returns the client's key: its identifier, else hardware type and address (RFC 2131 4.2). */
+static struct bytes key_of(struct plan *p, const struct plan_lease *l)
+{
+    uint8_t *key = NULL;
+
+    if (l->ipv6 != NULL) {
+        return key6_of(p, l);
+    }
+    if (l->client_id.n > 0) {
+        return l->client_id;
+    }
+    key = arena_alloc(&p->arena, 1 + l->hw_address.n);
+    if (key == NULL) {
+        return bytes_of(NULL, 0);
+    }
+    key[0] = l->hw_type;
+    memcpy(key + 1, l->hw_address.at, l->hw_address.n);
+    return bytes_of(key, 1 + l->hw_address.n);
+}
+
+static bool is_running(const struct import_run *run, const struct row *row)
+{
+    return !row->lease->is_released && instant_before(run->now, row->lease->expires_at);
+}
+
+static int make_rows(struct import_run *run)
+{
+    run->rows = calloc(run->plan->n_leases + 1, sizeof *run->rows);
+    if (run->rows == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    for (const struct plan_lease *l = run->plan->leases; l != NULL; l = l->next) {
+        run->rows[run->n_rows++] = (struct row){ .lease = l, .client = key_of(run->plan, l) };
+    }
+    return plan_is_exhausted(run->plan) ? ctl_fail(CTL_REFUSED, "out of memory") : CTL_DONE;
+}
+
+static void free_rows(struct import_run *run)
+{
+    for (unsigned i = 0; i < run->n_rows; i++) {
+        free(run->rows[i].detail);
+    }
+    free(run->rows);
+}
+
+/* --- requests to the node --- */
+
+static void set_hex(json_t *o, const char *key, struct bytes value)
+{
+    char text[3 * CLIENT_KEY_MAX + 1];
+
+    if (value.n > 0) {
+        (void)json_object_set_new(
+            o, key, json_string(bytes_format_hex(value, ':', text, sizeof text)));
+    }
+}
+
+static json_t *lease_json(const struct plan_lease *l)
+{
+    char address[PREFIX6_TEXT_MAX];
+    json_t *o = json_pack(
+        "{s:s, s:i, s:s, s:I, s:s?}",
+        "address",
+        plan_lease_address(l, address),
+        "hw_type",
+        (int)l->hw_type,
+        "state",
+        l->is_released ? "released" : "bound",
+        "started_at_ms",
+        (json_int_t)l->started_at.ms,
+        "network",
+        l->network);
+
+    set_hex(o, "hw_address", l->hw_address);
+    set_hex(o, l->ipv6 == NULL ? "client_id" : "duid", l->client_id);
+    if (l->ipv6 != NULL) {
+        (void)json_object_set_new(o, "iaid", json_integer(l->ipv6->iaid));
+    }
+    if (l->ipv6 != NULL && l->ipv6->hw_source != NULL) {
+        (void)json_object_set_new(o, "hw_source", json_string(l->ipv6->hw_source));
+    }
+    if (l->hostname != NULL) {
+        (void)json_object_set_new(o, "hostname", json_string(l->hostname));
+    }
+    (void)json_object_set_new(
+        o,
+        "expires_at_ms",
+        instant_is_never(l->expires_at) ? json_null() : json_integer(l->expires_at.ms));
+    return o;
+}
+
+/* Interns a network name. Returns NULL for NULL, or if there are too many. */
+static const char *network_of(struct import_run *run, const char *name)
+{
+    for (unsigned i = 0; name != NULL && i < run->n_networks; i++) {
+        if (strcmp(run->networks[i], name) == 0) {
+            return run->networks[i];
+        }
+    }
+    if (name == NULL || run->n_networks == NAMES_MAX) {
+        return NULL;
+    }
+    run->networks[run->n_networks] = plan_text(run->plan, "%s", name);
+    return run->networks[run->n_networks++];
+}
+
+static void take_result(struct import_run *run, struct row *row, const json_t *result)
+{
+    const char *outcome = json_string_value(json_object_get(result, "outcome"));
+    const char *detail = json_string_value(json_object_get(result, "detail"));
+
+    row->network = network_of(run, json_string_value(json_object_get(result, "network")));
+    row->disposition = DISPOSITION_REFUSED;
+    if (outcome != NULL && strcmp(outcome, "done") == 0) {
+        row->disposition = DISPOSITION_NEW;
+    } else if (outcome != NULL && strcmp(outcome, "stale") == 0) {
+        row->disposition = DISPOSITION_SAME;
+    } else {
+        free(row->detail);
+        row->detail = table_text(detail == NULL ? "refused" : detail);
+    }
+}
+
+/* Posts @n leases with @query, and records each result. Prints any error, and returns the exit
+ * code. */
+static int post_leases(
+    struct import_run *run, const char *query, struct row *const *rows, unsigned n)
+{
+    json_t *leases = json_array();
+    const struct node_request request = { .route = REQUEST(import_leases),
+                                          .query = query,
+                                          .file = run->path };
+    struct node_response answer;
+
+    for (unsigned i = 0; i < n; i++) {
+        (void)json_array_append_new(leases, lease_json(rows[i]->lease));
+    }
+
+    json_t *body = json_pack("{s:o}", "leases", leases);
+
+    if (body == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+
+    int exit = ctl_send(run->line, &request, body, &answer);
+
+    json_decref(body);
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    for (unsigned i = 0; i < n; i++) {
+        take_result(run, rows[i], json_array_get(json_object_get(answer.body, "results"), i));
+    }
+    node_response_deinit(&answer);
+    return CTL_DONE;
+}
+
+/* Posts all rows that have @disposition so far, in chunks. Returns the exit code. */
+static int each_chunk(
+    struct import_run *run, enum disposition disposition, const char *query, const char *doing)
+{
+    struct row *chunk[CHUNK];
+    unsigned n = 0;
+    unsigned n_done = 0;
+    int exit = CTL_DONE;
+
+    for (unsigned i = 0; i < run->n_rows && exit == CTL_DONE; i++) {
+        if (run->rows[i].disposition == disposition) {
+            chunk[n++] = &run->rows[i];
+        }
+        if (n == CHUNK) {
+            exit = post_leases(run, query, chunk, n);
+            n_done += n;
+            n = 0;
+        }
+        if ((i + 1) % PROGRESS_ROWS == 0) {
+            (void)fprintf(stderr, "%s: %s %u of %u\n", run->path, doing, i + 1, run->n_rows);
+        }
+    }
+    if (exit == CTL_DONE && n > 0) {
+        exit = post_leases(run, query, chunk, n);
+        n_done += n;
+    }
+    if (exit != CTL_DONE && disposition == DISPOSITION_NEW) {
+        (void)ctl_fail(
+            0,
+            "up to %u leases were imported before that; next step: the same command again, which "
+            "goes on from there",
+            n_done);
+    }
+    return exit;
+}
+
+/* --- outcomes --- */
+
+/* Orders leases by network and client, and then by expiry, the latest first. */
+static int compare(const void *p, const void *q)
+{
+    const struct row *a = *(struct row *const *)p;
+    const struct row *b = *(struct row *const *)q;
+    int order = bytes_compare(a->client, b->client);
+
+    if (a->network != b->network) {
+        return (uintptr_t)a->network < (uintptr_t)b->network ? -1 : 1;
+    }
+    if (order != 0) {
+        return order;
+    }
+    return instant_equal(a->lease->expires_at, b->lease->expires_at)    ? 0
+           : instant_before(b->lease->expires_at, a->lease->expires_at) ? -1
+                                                                        : 1;
+}
+
+/* A client has one lease per network: of several active ones, only the last to expire is kept. */
+static int supersede(struct import_run *run)
+{
+    struct row **sorted = calloc(run->n_rows + 1, sizeof *sorted);
+    unsigned n = 0;
+
+    if (sorted == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    for (unsigned i = 0; i < run->n_rows; i++) {
+        if (run->rows[i].network != NULL && is_running(run, &run->rows[i])) {
+            sorted[n++] = &run->rows[i];
+        }
+    }
+    qsort(sorted, n, sizeof(struct row *), compare);
+    for (unsigned i = 1; i < n; i++) {
+        if (sorted[i]->network == sorted[i - 1]->network &&
+            bytes_equal(sorted[i]->client, sorted[i - 1]->client)) {
+            sorted[i]->disposition = DISPOSITION_SUPERSEDED;
+        }
+    }
+    free(sorted);
+    return CTL_DONE;
+}
+
+static void count(struct import_run *run)
+{
+    memset(run->n, 0, sizeof run->n);
+    run->n_remembered = 0;
+    for (unsigned i = 0; i < run->n_rows; i++) {
+        run->n[run->rows[i].disposition]++;
+        run->n_remembered +=
+            run->rows[i].disposition == DISPOSITION_NEW && !is_running(run, &run->rows[i]);
+    }
+}
+
+static void print_refusals(const struct import_run *run)
+{
+    for (unsigned i = 0; i < run->n_rows; i++) {
+        const struct row *row = &run->rows[i];
+        char address[PREFIX6_TEXT_MAX];
+        char line[16] = "";
+
+        if (row->disposition != DISPOSITION_REFUSED) {
+            continue;
+        }
+        if (row->lease->line > 0) {
+            (void)snprintf(line, sizeof line, ":%u", row->lease->line);
+        }
+        (void)fprintf(
+            stderr,
+            "%s%s: refused: %s: %s\n",
+            run->path,
+            line,
+            plan_lease_address(row->lease, address),
+            row->detail == NULL ? "out of memory" : row->detail);
+    }
+}
+
+static void print_summary(const struct import_run *run, bool is_done)
+{
+    unsigned n_running = run->n[DISPOSITION_NEW] - run->n_remembered;
+
+    if (ctl_wants_json(run->line)) {
+        (void)printf(
+            "{\"dry_run\":%s,\"imported\":%u,\"remembered\":%u,\"unchanged\":%u,"
+            "\"superseded\":%u,\"refused\":%u}\n",
+            is_done ? "false" : "true",
+            n_running,
+            run->n_remembered,
+            run->n[DISPOSITION_SAME],
+            run->n[DISPOSITION_SUPERSEDED],
+            run->n[DISPOSITION_REFUSED]);
+        return;
+    }
+    (void)printf(
+        "%s: %u running, %u ended and remembered, %u there already, %u older ones of a client left "
+        "out, %u refused\n",
+        is_done ? "imported" : "would import",
+        n_running,
+        run->n_remembered,
+        run->n[DISPOSITION_SAME],
+        run->n[DISPOSITION_SUPERSEDED],
+        run->n[DISPOSITION_REFUSED]);
+}
+
+/* Imports the new leases. Only the last request waits until all nodes have applied them. It is a
+ * whole chunk, so that a small import is one request, and one event in the audit log. */
+static int import_new(struct import_run *run)
+{
+    struct row *last[CHUNK];
+    unsigned first = CHUNK;
+    int exit = CTL_DONE;
+
+    for (unsigned i = run->n_rows; i > 0 && first > 0; i--) {
+        if (run->rows[i - 1].disposition == DISPOSITION_NEW) {
+            run->rows[i - 1].disposition = DISPOSITION_UNKNOWN;
+            last[--first] = &run->rows[i - 1];
+        }
+    }
+    if (first == CHUNK) {
+        return CTL_DONE;
+    }
+    exit = each_chunk(run, DISPOSITION_NEW, "partial=yes&prompt=yes", "imported");
+    return exit != CTL_DONE ? exit : post_leases(run, "partial=yes", last + first, CHUNK - first);
+}
+
+static int run_import(struct import_run *run)
+{
+    bool is_dry_run = run->line->values[CTL_OPTION_DRY_RUN] != NULL;
+    bool is_partial = run->line->values[CTL_OPTION_PARTIAL] != NULL;
+    int exit = make_rows(run);
+
+    exit = exit != CTL_DONE ? exit : each_chunk(run, DISPOSITION_UNKNOWN, "dry-run=yes", "checked");
+    exit = exit != CTL_DONE ? exit : supersede(run);
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    count(run);
+    if (!is_dry_run && (run->n[DISPOSITION_REFUSED] == 0 || is_partial)) {
+        exit = import_new(run);
+        if (exit != CTL_DONE) {
+            return exit;
+        }
+        count(run);
+        print_refusals(run);
+        print_summary(run, true);
+        return run->n[DISPOSITION_REFUSED] == 0 ? CTL_DONE : CTL_REFUSED;
+    }
+    print_refusals(run);
+    print_summary(run, false);
+    if (run->n[DISPOSITION_REFUSED] > 0 && !is_dry_run) {
+        return ctl_fail(
+            CTL_REFUSED,
+            "nothing is imported; next step: correct or remove these, or import the others with "
+            "--partial");
+    }
+    return run->n[DISPOSITION_REFUSED] == 0 ? CTL_DONE : CTL_REFUSED;
+}
+
+/* Warns if the old server's DUID is not one of ours: clients address their Renew to that DUID. */
+static void warn_of_duid(const struct ctl_line *line, const struct plan *p)
+{
+    CLEANUP(settings_file_freep) struct settings_file *file = NULL;
+    struct duid theirs;
+    bool is_ours = false;
+
+    if (p->server_duids == NULL || p->last_lease == NULL || p->last_lease->ipv6 == NULL ||
+        !duid_parse(p->server_duids->name, &theirs)) {
+        return;
+    }
+    file = ctl_try_settings(line);
+    is_ours = file == NULL || bytes_equal(file->value.server_duid, duid_bytes(&theirs));
+    for (unsigned i = 0; !is_ours && i < file->value.n_former_duids; i++) {
+        is_ours = bytes_equal(file->value.former_duids[i], duid_bytes(&theirs));
+    }
+    if (!is_ours) {
+        (void)ctl_fail(
+            0,
+            "the clients of these leases renew with the server %s, and nobody answers them; next "
+            "step: write it under former-duids with leasehold settings edit",
+            p->server_duids->name);
+    }
+}
+
+int lease_import_plan(const struct ctl_line *line, const char *path, struct plan *plan)
+{
+    struct import_run *run = calloc(1, sizeof *run);
+
+    if (run == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    run->line = line;
+    run->path = path;
+    run->plan = plan;
+    run->now = (struct instant){ (int64_t)time(NULL) * 1000 };
+
+    const int exit = run_import(run);
+
+    warn_of_duid(line, plan);
+    free_rows(run);
+    free(run);
+    return exit;
+}
+
+int ctl_lease_import(const struct ctl_line *line)
+{
+    const struct import_format *format = lease_format_by_name(line->arguments[0]);
+    bool is_rsc = strcmp(line->arguments[0], "rsc") == 0;
+    CLEANUP(plan_freep) struct plan *plan = NULL;
+    int exit = CTL_USAGE;
+
+    if (is_rsc) {
+        return ctl_reservation_import(line);
+    }
+    if (format == NULL) {
+        return ctl_fail(
+            CTL_USAGE,
+            "%s: expected kea, dhcpd, dnsmasq, odhcpd, rsc, rest, windows or json",
+            line->arguments[0]);
+    }
+    exit = import_file_read(
+        line, format, line->arguments[line->n_arguments - 1], PLAN_LEASES_TEXT_MAX, &plan);
+    return exit == CTL_DONE ? lease_import_plan(line, line->arguments[1], plan) : exit;
+}

@@ -1,0 +1,452 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/ip.h"
+#include "base/own.h"
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/output/event_text.h"
+#include "server/manage/ctl/output/refused.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/services/json/member.h"
+
+/* `leasehold who`: the lease history of an address or client, and why a client got no address. */
+
+enum { WHO_QUERY_MAX = 2048, AT_MAX = 32 };
+
+static const char *const headings[] = { "ADDRESS", "CLIENT", "HOSTNAME", "FROM",
+                                        "TO",      "ENDED",  "DNS NAME" };
+
+/* Converts --at from local time as tables print it, "2026-01-02 04:04:05 CET", to UTC. A time
+ * without a zone is UTC, which is pointed out on a terminal. Returns @out, or @text unchanged. */
+static const char *read_at(const char *text, char out[AT_MAX])
+{
+    struct tm tm = { .tm_isdst = -1 };
+    const char *rest = text == NULL ? NULL : strptime(text, "%Y-%m-%d %H:%M", &tm);
+    const char *zone = rest == NULL ? NULL : *rest == ':' ? strptime(rest, ":%S", &tm) : rest;
+
+    tzset();
+    if (zone != NULL && zone[0] == '\0' && table_terminal_width(stdout) > 0) {
+        (void)fprintf(stderr, "note: %s has no zone and is read as UTC\n", text);
+    }
+    for (int i = 0; i < 2 && zone != NULL && zone[0] == ' '; i++) {
+        if (strcmp(zone + 1, tzname[i]) == 0) {
+            tm.tm_isdst = i;
+
+            time_t seconds = mktime(&tm);
+
+            (void)strftime(out, AT_MAX, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &tm));
+            return out;
+        }
+    }
+    return text;
+}
+
+/* Writes the query for the history, with the command's argument as the parameter @key. */
+static bool make_query(
+    const struct ctl_line *line, const char *key, const char *at, char query[WHO_QUERY_MAX])
+{
+    const char *argument = line->n_arguments > 0 ? line->arguments[0] : NULL;
+
+    const struct {
+        const char *key, *value;
+    } arguments[] = {
+        { key,          argument                            },
+        { "hw-address", line->values[CTL_OPTION_HW_ADDRESS] },
+        { "client-id",  line->values[CTL_OPTION_CLIENT_ID]  },
+        { "duid",       line->values[CTL_OPTION_DUID]       },
+        { "at",         at                                  },
+        { "limit",      line->values[CTL_OPTION_LIMIT]      },
+    };
+
+    query[0] = '\0';
+    for (unsigned i = 0; i < ARRAY_LENGTH(arguments); i++) {
+        if (arguments[i].value != NULL &&
+            !url_add_parameter(query, WHO_QUERY_MAX, arguments[i].key, arguments[i].value)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The views judge by the last log entry, which is old on an idle node or without quorum. */
+static void end_expired(json_t *rows)
+{
+    const json_int_t now_ms = (json_int_t)time(NULL) * 1000;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_t *row = json_array_get(rows, i);
+        json_t *expiry = json_object_get(row, "expires_at_ms");
+
+        if (json_is_integer(expiry) && json_integer_value(expiry) <= now_ms) {
+            (void)json_object_set(row, "ended_at", json_object_get(row, "expires_at"));
+            (void)json_object_set(row, "ended_at_ms", expiry);
+            (void)json_object_set_new(row, "reason", json_string("expired"));
+        }
+    }
+}
+
+static void print_gap(const json_t *gap)
+{
+    const char *reason = member_text(gap, "reason");
+    json_t *from = row_time(gap, "started_at"), *until = row_time(gap, "ended_at");
+    const char *first = from == NULL ? "" : json_string_value(from);
+    const char *last = until == NULL ? "" : json_string_value(until);
+    json_t *text = NULL;
+
+    if (last[0] == '\0') {
+        text = json_sprintf(
+            "this node has no quorum: since %s UTC, its history lacks what other nodes have given, "
+            "and "
+            "the ended leases and port changes that it stores when quorum is back",
+            first);
+    } else if (first[0] == '\0') {
+        text = json_sprintf("leases that ended before %s UTC may have been deleted", last);
+    } else if (strcmp(reason, "unrecorded") == 0) {
+        text = json_sprintf(
+            "the history has a gap from %s to %s UTC: it lacks any lease that node %lld gave "
+            "without "
+            "quorum",
+            first,
+            last,
+            (long long)member_number(gap, "node"));
+    } else {
+        text = json_sprintf(
+            "the history has a gap from %s to %s UTC: the cluster was recovered or restored",
+            first,
+            last);
+    }
+    (void)fflush(stdout);
+    table_print_error("note: ", text == NULL ? reason : json_string_value(text));
+    json_decref(text);
+    json_decref(from);
+    json_decref(until);
+}
+
+/* Prints the gaps around the moment in question, or else the latest one. */
+static void print_gaps(const json_t *gaps, bool is_past)
+{
+    for (size_t i = 0; i < json_array_size(gaps) && (is_past || i == 0); i++) {
+        print_gap(json_array_get(gaps, i));
+    }
+    if (!is_past && json_array_size(gaps) > 1) {
+        table_print_error("note: ", "the SQL view history_gaps has the earlier gaps");
+    }
+}
+
+static void print_rows(const json_t *rows, enum table_format format)
+{
+    struct table *t = table_new(headings, ARRAY_LENGTH(headings));
+    size_t i = 0;
+    json_t *row = NULL;
+
+    json_array_foreach(rows, i, row)
+    {
+        json_t *label = json_object_get(row, "label");
+        bool has_ended = json_is_string(json_object_get(row, "ended_at"));
+        json_t *const values[ARRAY_LENGTH(headings)] = {
+            row_address(row),
+            row_client(row),
+            format == TABLE_HUMAN && json_is_string(label) ? label
+                                                           : json_object_get(row, "hostname"),
+            row_time(row, "started_at"),
+            has_ended ? row_time(row, "ended_at") : json_string("now"),
+            json_object_get(row, "reason"),
+            json_object_get(row, "dns_name"),
+        };
+
+        if (t != NULL) {
+            (void)table_add(t, values);
+        }
+        json_decref(values[0]);
+        json_decref(values[3]);
+        json_decref(values[4]);
+    }
+    if (t != NULL && (i > 0 || format != TABLE_HUMAN)) {
+        table_offer_last(t, format);
+        table_show(t, format);
+    }
+    (void)table_free(t);
+}
+
+static bool is_empty(const struct node_response *answer)
+{
+    return json_array_size(json_object_get(answer->body, "history")) +
+               json_array_size(json_object_get(answer->body, "refused")) ==
+           0;
+}
+
+/* Sends @query quietly. Returns true if it is answered; then the caller releases the response. */
+static bool asks(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
+{
+    const struct node_request request = {
+        .socket = ctl_socket(line), .route = REQUEST(list_history), .query = query, .is_quiet = true
+    };
+
+    return node_call(&request, NULL, ret_answer) == CTL_DONE;
+}
+
+/* The same, but true only if there are rows. */
+static bool finds(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
+{
+    if (!asks(line, query, ret_answer)) {
+        return false;
+    }
+    if (is_empty(ret_answer)) {
+        node_response_deinit(ret_answer);
+        return false;
+    }
+    return true;
+}
+
+/* Returns true if some client ever had exactly the name in the argument, whatever the other options
+ * select. Only otherwise is it searched for: "desk-1" must not find "desk-10". */
+static bool is_exact(const struct ctl_line *line)
+{
+    char query[WHO_QUERY_MAX] = "limit=1";
+    struct node_response answer;
+
+    if (!url_add_parameter(query, sizeof query, "who", line->arguments[0]) ||
+        !finds(line, query, &answer)) {
+        return false;
+    }
+    node_response_deinit(&answer);
+    return true;
+}
+
+/* Returns false if the node cannot search. Otherwise the caller releases the
+ * response, which may be empty. */
+static bool searches(const struct ctl_line *line, const char *at, struct node_response *ret_answer)
+{
+    char query[WHO_QUERY_MAX];
+
+    return make_query(line, "search", at, query) && asks(line, query, ret_answer);
+}
+
+/* Prints the refused clients. With JSON or CSV they go to standard error, apart from the leases. */
+static void print_refused(
+    const struct node_response *answer, enum table_format format, bool is_past)
+{
+    const json_t *refused = json_object_get(answer->body, "refused");
+
+    if (format == TABLE_HUMAN) {
+        refused_print(refused, json_array_size(json_object_get(answer->body, "history")) > 0);
+    } else {
+        refused_print_notes(refused);
+    }
+    if (!is_past && is_empty(answer)) {
+        table_print_error(
+            "note: ", "no lease is known, and no node has refused it in the last 24 hours");
+    }
+}
+
+/* Returns the MAC address or identifier of the one client with active leases in @rows, or NULL if
+ * there is none or more than one. Borrowed. */
+static const char *only_holder(const json_t *rows)
+{
+    json_t *holder = NULL;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (!json_is_string(json_object_get(row, "ended_at"))) {
+            if (holder != NULL && !json_equal(holder, row_client(row))) {
+                return NULL;
+            }
+            holder = row_client(row);
+        }
+    }
+    return json_string_value(holder);
+}
+
+static void print_fact(const char *title, const json_t *value)
+{
+    char *text = json_is_string(value) ? table_text(json_string_value(value)) : NULL;
+
+    if (text != NULL) {
+        (void)printf("%-8s %s\n", title, text);
+    }
+    free(text);
+}
+
+static void print_reserved(const json_t *reservations)
+{
+    for (size_t i = 0; i < json_array_size(reservations); i++) {
+        print_fact("reserved", json_object_get(json_array_get(reservations, i), "address"));
+        print_fact("reserved", json_object_get(json_array_get(reservations, i), "reserved6"));
+    }
+}
+
+static void print_registered(const json_t *registrations)
+{
+    for (size_t i = 0; i < json_array_size(registrations); i++) {
+        json_t *text = json_sprintf(
+            "%s (registered)", member_text(json_array_get(registrations, i), "address"));
+
+        print_fact("IPv6", text);
+        json_decref(text);
+    }
+}
+
+/* Prints all current addresses, prefixes and reservations of the client @id, if it has a DUID. */
+static void print_client(const struct ctl_line *line, const char *id)
+{
+    static const char *const facts[][2] = {
+        { "machine", "name"       },
+        { "MAC",     "hw_address" },
+        { "DUID",    "duids"      },
+        { "network", "network"    },
+        { "IPv4",    "address"    },
+        { "IPv6",    "addresses6" },
+        { "prefix",  "prefixes"   },
+    };
+
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(get_machine),
+                                          .values = { id },
+                                          .is_quiet = true };
+    struct node_response answer;
+
+    if (node_call(&request, NULL, &answer) != CTL_DONE) {
+        return;
+    }
+    if (json_array_size(json_object_get(answer.body, "duids")) > 0) {
+        (void)putchar('\n');
+        for (unsigned i = 0; i < ARRAY_LENGTH(facts); i++) {
+            const json_t *value = json_object_get(answer.body, facts[i][1]);
+
+            print_fact(facts[i][0], value);
+            for (size_t k = 0; k < json_array_size(value); k++) {
+                print_fact(facts[i][0], json_array_get(value, k));
+            }
+        }
+        print_registered(json_object_get(answer.body, "registrations"));
+        print_reserved(json_object_get(answer.body, "reservations"));
+    }
+    node_response_deinit(&answer);
+}
+
+static size_t count(const json_t *machine, const char *list)
+{
+    return json_array_size(json_object_get(machine, list));
+}
+
+static void print_unleased(const json_t *m)
+{
+    const json_t *reservations = json_object_get(m, "reservations");
+
+    print_fact("machine", json_object_get(m, "name"));
+    print_fact("client", json_object_get(m, "id"));
+    (void)printf("%-8s none\n", "lease");
+    print_reserved(reservations);
+    for (size_t i = 0; i < json_array_size(reservations); i++) {
+        print_fact("comment", json_object_get(json_array_get(reservations, i), "comment"));
+    }
+    for (size_t i = 0; i < count(m, "blocks"); i++) {
+        const json_t *why =
+            json_object_get(json_array_get(json_object_get(m, "blocks"), i), "comment");
+
+        (void)printf("%-8s yes\n", "blocked");
+        print_fact("comment", why);
+    }
+}
+
+/* Prints the clients that @text finds by a reservation, block or label, and that have no lease. */
+static void print_found(const struct ctl_line *line, const char *text, bool is_after_more)
+{
+    char query[WHO_QUERY_MAX] = "";
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(list_machines),
+                                          .query = query,
+                                          .is_quiet = true };
+    struct node_response answer;
+
+    if (!url_add_parameter(query, sizeof query, "search", text) ||
+        node_call(&request, NULL, &answer) != CTL_DONE) {
+        return;
+    }
+    for (size_t i = 0; i < count(answer.body, "machines"); i++) {
+        const json_t *m = json_array_get(json_object_get(answer.body, "machines"), i);
+
+        if (count(m, "leases") + count(m, "leases6") == 0 &&
+            count(m, "reservations") + count(m, "blocks") + count(m, "labels") > 0) {
+            (void)fputs(is_after_more ? "\n" : "", stdout);
+            print_unleased(m);
+            is_after_more = true;
+        }
+    }
+    node_response_deinit(&answer);
+}
+
+static void print_answer(
+    const struct ctl_line *line, const struct node_response *answer, enum table_format format)
+{
+    json_t *rows = json_object_get(answer->body, "history");
+    bool is_past = line->values[CTL_OPTION_AT] != NULL;
+
+    end_expired(rows);
+    if (format == TABLE_JSON) {
+        (void)json_dumpf(rows, stdout, JSON_INDENT(1) | JSON_ENSURE_ASCII);
+        (void)putchar('\n');
+    } else {
+        print_rows(rows, format);
+    }
+    if (format == TABLE_HUMAN && !is_past && json_is_true(json_object_get(answer->body, "ipv6")) &&
+        only_holder(rows) != NULL) {
+        print_client(line, only_holder(rows));
+    }
+    print_refused(answer, format, is_past);
+    print_gaps(json_object_get(answer->body, "gaps"), is_past);
+    if (json_is_true(json_object_get(answer->body, "truncated"))) {
+        (void)fflush(stdout);
+        table_print_error(
+            "note: ", "there are more leases; raise --limit, or narrow the search, as with --at");
+    }
+}
+
+int ctl_who(const struct ctl_line *line)
+{
+    enum table_format format = TABLE_HUMAN;
+    char query[WHO_QUERY_MAX], utc[AT_MAX];
+    struct ip4 address = IP4_ANY;
+    struct prefix6 v6;
+    bool is_word = line->n_arguments > 0 && !ip4_parse(line->arguments[0], &address);
+    bool may_be_part = is_word && !prefix6_parse_short(line->arguments[0], &v6);
+    struct node_response answer;
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(list_history),
+                                          .query = query };
+
+    if (!table_format_of(line, &format)) {
+        return CTL_USAGE;
+    }
+    if (line->n_arguments == 0 && line->values[CTL_OPTION_HW_ADDRESS] == NULL &&
+        line->values[CTL_OPTION_CLIENT_ID] == NULL && line->values[CTL_OPTION_DUID] == NULL) {
+        return ctl_fail(
+            CTL_USAGE,
+            "expected an address, MAC address or host name, --hw-address, --client-id or --duid");
+    }
+
+    const char *at = read_at(line->values[CTL_OPTION_AT], utc);
+
+    if (!make_query(
+            line, is_word ? "who" : "address", at, query)) { /* nodes before 0.4 lack "who" */
+        return ctl_fail(CTL_USAGE, "the command line is too long");
+    }
+
+    const bool is_found = may_be_part && finds(line, query, &answer);
+    const bool is_searched =
+        may_be_part && !is_found && !is_exact(line) && searches(line, at, &answer);
+    const int exit = is_found || is_searched ? CTL_DONE : node_call(&request, NULL, &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    print_answer(line, &answer, format);
+    if (is_searched && format == TABLE_HUMAN && at == NULL) {
+        print_found(line, line->arguments[0], !is_empty(&answer));
+    }
+    node_response_deinit(&answer);
+    return CTL_DONE;
+}

@@ -1,0 +1,43 @@
+#include "server/manage/ctl/output/json_out.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "server/manage/ctl/output/table.h"
+
+int ctl_print_json(json_t *value_take)
+{
+    bool is_printed = value_take != NULL &&
+                      json_dumpf(value_take, stdout, JSON_COMPACT | JSON_ENSURE_ASCII) == 0 &&
+                      putchar('\n') != EOF;
+
+    json_decref(value_take);
+    return is_printed
+               ? CTL_DONE
+               : ctl_fail(
+                     CTL_REFUSED,
+                     "out of memory, a text that is not UTF-8, or the output cannot be written");
+}
+
+json_t *ctl_problem_list(const struct config_problems *problems)
+{
+    json_t *list = json_array();
+
+    for (unsigned i = 0; i < problems_kept(problems); i++) {
+        const struct config_problem *p = &problems->list[i];
+        char *text = table_text(p->text);
+
+        (void)json_array_append_new(
+            list,
+            json_pack(
+                "{s:I, s:I, s:s}",
+                "line",
+                (json_int_t)p->at.line,
+                "column",
+                (json_int_t)p->at.column,
+                "text",
+                text == NULL ? "" : text));
+        free(text);
+    }
+    return list;
+}

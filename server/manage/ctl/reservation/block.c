@@ -1,0 +1,77 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "base/ip.h"
+#include "base/own.h"
+#include "server/manage/admin/reservations/block_value.h"
+#include "server/manage/ctl/api/change.h"
+#include "server/manage/ctl/api/listing.h"
+
+/* `leasehold block`: lists, adds and removes blocked clients and addresses. */
+
+static const char *const headings[] = { "KIND", "VALUE", "COMMENT", "AUTHOR", "SINCE" };
+
+static const char *const columns[] = { "kind", "value", "comment", "author", "put_at" };
+
+static void cells(const json_t *row, json_t **ret_cells)
+{
+    for (unsigned i = 0; i < ARRAY_LENGTH(columns); i++) {
+        json_t *value = json_object_get(row, columns[i]);
+
+        ret_cells[i] = json_is_string(value) ? json_incref(value) : json_string("");
+    }
+}
+
+int ctl_block_list(const struct ctl_line *line)
+{
+    static const struct listing_kind kind = {
+        .route = REQUEST(list_blocks),
+        .member = "blocks",
+        .headings = headings,
+        .n_columns = ARRAY_LENGTH(headings),
+        .cells = cells,
+    };
+
+    return ctl_list(line, &kind);
+}
+
+int ctl_block_change(const struct ctl_line *line)
+{
+    static const struct {
+        enum ctl_option option;
+        const char *kind;
+    } kinds[] = {
+        { CTL_OPTION_CLIENT_ID,  "client-id"  },
+        { CTL_OPTION_HW_ADDRESS, "hw-address" },
+        { CTL_OPTION_HW_PREFIX,  "hw-prefix"  },
+        { CTL_OPTION_DUID,       "duid"       },
+        { CTL_OPTION_ADDRESS,    "address"    },
+    };
+
+    struct block_value value;
+    char text[IDENTIFIER_TEXT_MAX];
+    unsigned given = 0;
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
+        if (line->values[kinds[i].option] != NULL) {
+            given = i;
+            n++;
+        }
+    }
+    if (n != 1) {
+        return ctl_fail(
+            CTL_USAGE,
+            "expected one of --client-id, --hw-address, --hw-prefix and --duid with hex, or "
+            "--address with an address");
+    }
+    if (!block_value_parse(kinds[given].kind, line->values[kinds[given].option], &value)) {
+        return ctl_fail(CTL_USAGE, "--%s: %s", kinds[given].kind, value.remark);
+    }
+    if (kinds[given].option == CTL_OPTION_ADDRESS) {
+        (void)ip_format(ip_of_bytes(identifier_bytes(&value.id)), text);
+    } else {
+        (void)bytes_format_hex(identifier_bytes(&value.id), '\0', text, sizeof text);
+    }
+    return ctl_change_at(line, (const char *const[]){ kinds[given].kind, text });
+}

@@ -1,0 +1,204 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/config/read_file.h"
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/reservation/reservation_import.h"
+#include "server/services/json/member.h"
+
+/* CSV import of reservations. The command uploads the file, and the node parses it. */
+
+struct csv_import {
+    const struct ctl_line *line;
+    const char *path;
+    struct bytes file;
+    json_t *answer; /* the latest response */
+    struct import_counts counts;
+};
+
+static bool has(const struct csv_import *in, unsigned option)
+{
+    return in->line->values[option] != NULL;
+}
+
+static void count_row(struct csv_import *in, const json_t *result)
+{
+    const char *outcome = member_text(result, "outcome");
+    const bool has_changes = json_object_get(result, "changes") != NULL;
+    struct import_counts *c = &in->counts;
+
+    if (strcmp(outcome, "done") == 0) {
+        ++*(has_changes ? &c->n_changed : &c->n_new);
+    } else if (strcmp(outcome, "stale") == 0) {
+        ++*(json_object_get(result, "detail") != NULL ? &c->n_differing : &c->n_same);
+    } else {
+        c->n_refused++;
+    }
+}
+
+static int send_file(struct csv_import *in, bool is_dry_run)
+{
+    const char *charset = in->line->values[CTL_OPTION_CHARSET];
+    char type[128];
+    char query[64];
+    struct node_response answer;
+    const struct node_request request = { .socket = ctl_socket(in->line),
+                                          .route = REQUEST(import_reservations),
+                                          .query = query,
+                                          .body = in->file,
+                                          .type = type,
+                                          .file = in->path };
+
+    (void)snprintf(
+        type, sizeof type, "text/csv%s%s", charset ? "; charset=" : "", charset ? charset : "");
+    (void)snprintf(
+        query,
+        sizeof query,
+        "dry-run=%s%s%s%s",
+        is_dry_run ? "yes" : "no",
+        has(in, CTL_OPTION_PARTIAL) ? "&partial=yes" : "",
+        has(in, CTL_OPTION_UPDATE) ? "&update=yes" : "",
+        has(in, CTL_OPTION_EDIT_SETTINGS) ? "&edit-settings=yes" : "");
+
+    int exit = node_call(&request, NULL, &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    json_decref(in->answer);
+    in->answer = json_incref(answer.body);
+    node_response_deinit(&answer);
+
+    const json_t *results = json_object_get(in->answer, "results");
+
+    in->counts = (struct import_counts){ 0 };
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        count_row(in, json_array_get(results, i));
+    }
+    return CTL_DONE;
+}
+
+static void print_row_errors(const struct csv_import *in)
+{
+    const json_t *notes = json_object_get(in->answer, "notes");
+    const json_t *results = json_object_get(in->answer, "results");
+    char prefix[600];
+
+    (void)snprintf(prefix, sizeof prefix, "%.500s: ", in->path);
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        table_print_error(prefix, json_string_value(json_array_get(notes, i)));
+    }
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        const json_t *result = json_array_get(results, i);
+        const char *detail = json_string_value(json_object_get(result, "detail"));
+
+        if (detail != NULL) {
+            (void)snprintf(
+                prefix,
+                sizeof prefix,
+                "%.500s:%lld: %s: ",
+                in->path,
+                member_number(result, "line"),
+                strcmp(member_text(result, "outcome"), "stale") == 0 ? "left out" : "refused");
+            table_print_error(prefix, detail);
+        }
+    }
+}
+
+/* Prints a line for each field that differs, with the old and the new value. */
+static void print_changes(FILE *to, const json_t *result)
+{
+    const json_t *changes = json_object_get(result, "changes");
+
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+        char *old = table_text(member_text(change, "old"));
+        char *new = table_text(member_text(change, "new"));
+
+        (void)fprintf(
+            to,
+            "line %lld: %s: \"%s\" -> \"%s\"\n",
+            member_number(result, "line"),
+            member_text(change, "field"),
+            old == NULL ? "?" : old,
+            new == NULL ? "?" : new);
+        free(old);
+        free(new);
+    }
+}
+
+static int finish(const struct csv_import *in, bool is_done)
+{
+    const json_t *results = json_object_get(in->answer, "results");
+
+    print_row_errors(in);
+    for (size_t i = 0; !ctl_wants_json(in->line) && i < json_array_size(results); i++) {
+        print_changes(has(in, CTL_OPTION_UPDATE) ? stdout : stderr, json_array_get(results, i));
+    }
+    return reservation_import_report(in->line, &in->counts, is_done, in->answer);
+}
+
+static bool would_update_help(const struct csv_import *in)
+{
+    const json_t *results = json_object_get(in->answer, "results");
+    size_t i = 0;
+
+    while (i < json_array_size(results) &&
+           json_object_get(json_array_get(results, i), "changes") == NULL) {
+        i++;
+    }
+    return i < json_array_size(results) && !has(in, CTL_OPTION_UPDATE);
+}
+
+/* Does a dry run first, because only a successful response has the results of all rows. */
+static int import_file(struct csv_import *in)
+{
+    int exit = send_file(in, true);
+
+    if (exit != CTL_DONE || has(in, CTL_OPTION_DRY_RUN)) {
+        return exit != CTL_DONE ? exit : finish(in, false);
+    }
+    if (in->counts.n_refused > 0 && !has(in, CTL_OPTION_PARTIAL)) {
+        (void)finish(in, false);
+        return ctl_fail(
+            CTL_REFUSED,
+            "nothing is imported; next step: %scorrect or remove these rows, or import the others "
+            "with --partial",
+            would_update_help(in) ? "apply the differences with --update, " : "");
+    }
+    exit = in->counts.n_new + in->counts.n_changed == 0 ? CTL_DONE : send_file(in, false);
+    return exit != CTL_DONE ? exit : finish(in, true);
+}
+
+int reservation_import_table(const struct ctl_line *line, const char *path, struct bytes text)
+{
+    struct csv_import in = { .line = line, .path = path, .file = text };
+    const int exit = import_file(&in);
+
+    json_decref(in.answer);
+    return exit;
+}
+
+int ctl_reservation_import_csv(const struct ctl_line *line)
+{
+    const char *path = line->arguments[0];
+    const char *charset = line->values[CTL_OPTION_CHARSET];
+    uint8_t *text = NULL;
+    size_t n = 0;
+
+    if (charset != NULL && !import_is_charset(charset)) {
+        return CTL_USAGE;
+    }
+
+    int r = config_read_text(path, API_RESERVATIONS_MAX, &text, &n);
+    int exit =
+        r != 0   ? ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, API_RESERVATIONS_MAX))
+        : n == 0 ? ctl_fail(CTL_REFUSED, "%s: the file is empty", path)
+                 : reservation_import_table(line, path, bytes_of(text, n));
+
+    free(text);
+    return exit;
+}

@@ -1,0 +1,64 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "server/import/export/rsc.h"
+#include "server/manage/admin/reservations/reservation_csv_write.h"
+#include "server/manage/ctl/api/stored_reservations.h"
+#include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/export_file.h"
+
+/* `leasehold reservation export`: as CSV, or as static leases of RouterOS. */
+
+/* Returns false when out of memory. */
+static bool write_csv(FILE *to, const struct stored_reservations *all, bool is_for_spreadsheet)
+{
+    bool is_written = true;
+
+    reservation_csv_write_header(to);
+    for (size_t i = 0; i < all->n && is_written; i++) {
+        const struct stored_reservation *s = &all->at[i];
+        struct single_reservation r = { .value = *s->value,
+                                        .is_ipv6_alone =
+                                            s->subnet == NULL && !s->value->is_global };
+
+        r.subnet = s->subnet != NULL ? s->subnet->prefix : r.subnet;
+        r.value.network = s->network != NULL ? s->network->name : r.value.network;
+        is_written = reservation_csv_write(to, &r, is_for_spreadsheet);
+    }
+    return is_written;
+}
+
+int ctl_reservation_export(const struct ctl_line *line)
+{
+    const char *format = line->values[CTL_OPTION_FORMAT];
+    struct stored_reservations all;
+    bool is_for_spreadsheet = format != NULL && strcmp(format, "spreadsheet") == 0;
+    bool is_csv = is_for_spreadsheet || (format != NULL && strcmp(format, "csv") == 0);
+    FILE *to = NULL;
+
+    if (!is_csv && (format == NULL || strcmp(format, "rsc") != 0)) {
+        return ctl_fail(CTL_USAGE, "reservation export needs --format rsc, csv or spreadsheet");
+    }
+
+    int exit = stored_reservations_read(line, &all);
+
+    if (exit == CTL_DONE) {
+        exit = import_check_way_back(line, !is_csv, &all.settings);
+    }
+    if (exit == CTL_DONE) {
+        to = export_open(line, EXPORT_FOR_OWNER);
+        exit = to == NULL ? CTL_REFUSED : exit;
+    }
+    if (to != NULL && !is_csv) {
+        export_rsc_reservations(
+            to, stderr, (struct rsc_map){ line->map, line->n_map }, all.at, all.n);
+        if (line->n_map == 0) {
+            (void)ctl_fail(0, EXPORT_RSC_ADVICE);
+        }
+    } else if (to != NULL && !write_csv(to, &all, is_for_spreadsheet)) {
+        exit = ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    exit = to == NULL ? exit : export_close(line, to, exit);
+    stored_reservations_deinit(&all);
+    return exit;
+}

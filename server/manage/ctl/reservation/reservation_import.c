@@ -1,0 +1,379 @@
+#include "server/manage/ctl/reservation/reservation_import.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/settings.h"
+#include "server/import/plan/reservation_json.h"
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/json_out.h"
+#include "server/manage/ctl/output/table.h"
+
+/* Imports reservations like leases: a dry run first, and then the real requests. The node applies
+ * each request in one turn of its loop. */
+enum {
+    CHUNK = 512,
+    CHUNK_MAX = 1024, /* one client stays in one chunk, so that the node sees duplicates */
+};
+
+struct import_run {
+    const struct ctl_line *line;
+    const char *path;
+    const struct plan_reservation **all; /* without those that repeat an address */
+    size_t n_all;
+    unsigned n_contradictions;
+    const struct plan_reservation *chunk[CHUNK_MAX];
+    unsigned n_chunk;
+    struct import_counts counts;
+};
+
+/* --- requests to the node --- */
+
+static void take_result(
+    struct import_run *run, const struct plan_reservation *r, const json_t *result)
+{
+    const char *outcome = json_string_value(json_object_get(result, "outcome"));
+    const char *detail = json_string_value(json_object_get(result, "detail"));
+    char address[IP4_TEXT_MAX];
+    char *text = NULL;
+
+    if (outcome != NULL && strcmp(outcome, "done") == 0) {
+        run->counts.n_new++;
+        return;
+    }
+
+    const bool is_there = outcome != NULL && strcmp(outcome, "stale") == 0;
+
+    if (is_there && detail == NULL) {
+        run->counts.n_same++;
+        return;
+    }
+    ++*(is_there ? &run->counts.n_differing : &run->counts.n_refused);
+    text = table_text(detail == NULL ? "refused" : detail);
+    (void)fprintf(
+        stderr,
+        "%s:%u: %s: %s: %s\n",
+        run->path,
+        r->line,
+        is_there ? "left out" : "refused",
+        r->addresses6 != NULL ? r->addresses6->name
+        : r->prefixes != NULL ? r->prefixes->name
+                              : ip4_format(r->address, address),
+        text == NULL ? "out of memory" : text);
+    free(text);
+}
+
+/* Returns the JSON body for the current chunk, or NULL when out of memory. */
+static char *body_of(const struct import_run *run)
+{
+    json_t *list = json_array();
+    bool is_whole = true;
+    char *text = NULL;
+
+    for (unsigned i = 0; i < run->n_chunk; i++) {
+        const struct plan_reservation *r = run->chunk[i];
+        json_t *words = plan_reservation_json(r);
+
+        if (r->other_macs != NULL) { /* only reservations in the settings can have several */
+            (void)fprintf(
+                stderr,
+                "%s:%u: %s alone gets the address; for all MAC addresses of the client write them "
+                "into the settings with leasehold settings edit\n",
+                run->path,
+                r->line,
+                r->hw_address);
+            is_whole = json_object_set_new(words, "hw-address", json_string(r->hw_address)) == 0;
+        }
+        if (r->network != NULL) {
+            is_whole =
+                json_object_set_new(words, "network", json_string(r->network)) == 0 && is_whole;
+        }
+        is_whole = json_array_append_new(list, words) == 0 && is_whole;
+        if (!is_whole) {
+            json_decref(list);
+            return NULL;
+        }
+    }
+    json_t *body = json_pack("{s:o}", "reservations", list);
+
+    text = json_dumps(body, JSON_COMPACT);
+    json_decref(body);
+    return text;
+}
+
+static int post_chunk(struct import_run *run, const char *query)
+{
+    struct node_request request = {
+        .socket = ctl_socket(run->line),
+        .route = REQUEST(import_reservations),
+        .query = query,
+        .type = "application/json",
+        .file = run->path,
+    };
+    struct node_response answer;
+    char *text = body_of(run);
+    int exit = CTL_DONE;
+
+    if (text == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    request.body = bytes_of_text(text);
+    exit = node_call(&request, NULL, &answer);
+    free(text);
+    for (unsigned i = 0; exit == CTL_DONE && i < run->n_chunk; i++) {
+        take_result(run, run->chunk[i], json_array_get(json_object_get(answer.body, "results"), i));
+    }
+    if (exit == CTL_DONE) {
+        node_response_deinit(&answer);
+    }
+    run->n_chunk = 0;
+    return exit;
+}
+
+static int by_client(const void *left, const void *right)
+{
+    const struct plan_reservation *a = *(const struct plan_reservation *const *)left;
+    const struct plan_reservation *b = *(const struct plan_reservation *const *)right;
+    const char *const identifiers[][2] = {
+        { a->hw_address, b->hw_address },
+        { a->client_id,  b->client_id  },
+        { a->duid,       b->duid       },
+        { a->circuit_id, b->circuit_id },
+        { a->remote_id,  b->remote_id  },
+    };
+    int order = 0;
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(identifiers) && order == 0; i++) {
+        order = strcmp(
+            identifiers[i][0] == NULL ? "" : identifiers[i][0],
+            identifiers[i][1] == NULL ? "" : identifiers[i][1]);
+    }
+    return order;
+}
+
+/* Returns true if the chunk is complete: it is full, or large enough and @next is another
+ * client. */
+static bool is_chunk(const struct import_run *run, const struct plan_reservation *const *next)
+{
+    return run->n_chunk == CHUNK_MAX ||
+           (run->n_chunk >= CHUNK && by_client(&run->chunk[run->n_chunk - 1], next) != 0);
+}
+
+static int each(struct import_run *run, const char *query)
+{
+    int exit = CTL_DONE;
+
+    run->counts = (struct import_counts){ .n_refused = run->n_contradictions };
+    for (size_t i = 0; i < run->n_all && exit == CTL_DONE; i++) {
+        if (is_chunk(run, &run->all[i])) {
+            exit = post_chunk(run, query);
+        }
+        run->chunk[run->n_chunk++] = run->all[i];
+    }
+    return exit == CTL_DONE && run->n_chunk > 0 ? post_chunk(run, query) : exit;
+}
+
+/* --- the file as a whole --- */
+
+static bool collect(struct import_run *run, const struct plan_reservation *list)
+{
+    size_t n = 0;
+
+    for (const struct plan_reservation *r = list; r != NULL; r = r->next) {
+        n++;
+    }
+
+    const struct plan_reservation **all = realloc(run->all, (run->n_all + n + 1) * sizeof *all);
+
+    if (all == NULL) {
+        return false;
+    }
+    run->all = all;
+    for (; list != NULL; list = list->next) {
+        run->all[run->n_all++] = list;
+    }
+    return true;
+}
+
+/* Collects all reservations of the plan, inside and outside its subnets. */
+static bool collect_all(struct import_run *run, const struct plan *p)
+{
+    bool is_whole = collect(run, p->loose);
+
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        for (const struct plan_subnet *s = n->subnets; s != NULL && is_whole; s = s->next) {
+            is_whole = collect(run, s->reservations);
+        }
+    }
+    return is_whole;
+}
+
+static int by_address(const void *left, const void *right)
+{
+    const struct plan_reservation *a = *(const struct plan_reservation *const *)left;
+    const struct plan_reservation *b = *(const struct plan_reservation *const *)right;
+
+    if (a->address.value != b->address.value) {
+        return a->address.value < b->address.value ? -1 : 1;
+    }
+    return (a->line > b->line) - (a->line < b->line);
+}
+
+/* Refuses addresses that the file reserves twice. The node checks each request only against the
+ * stored reservations, so across two chunks it would accept the first and refuse the second. */
+static void refuse_contradictions(struct import_run *run)
+{
+    size_t n = 0;
+
+    qsort(run->all, run->n_all, sizeof *run->all, by_address);
+    for (size_t i = 0; i < run->n_all; i++) {
+        const struct plan_reservation *r = run->all[i];
+        const struct plan_reservation *before = n == 0 ? NULL : run->all[n - 1];
+        char address[IP4_TEXT_MAX];
+
+        if (before != NULL && !ip4_is_any(r->address) && ip4_equal(r->address, before->address)) {
+            run->n_contradictions++;
+            (void)fprintf(
+                stderr,
+                "%s:%u: refused: %s: line %u reserves the same address\n",
+                run->path,
+                r->line,
+                ip4_format(r->address, address),
+                before->line);
+        } else {
+            run->all[n++] = r;
+        }
+    }
+    run->n_all = n;
+    if (n > 0) {
+        qsort(run->all, n, sizeof *run->all, by_client);
+    }
+}
+
+int reservation_import_report(
+    const struct ctl_line *line, const struct import_counts *c, bool is_done, const json_t *answer)
+{
+    if (ctl_wants_json(line)) {
+        (void)ctl_print_json(json_pack(
+            "{s:b, s:I, s:I, s:I, s:I, s:I, s:O*, s:O*}",
+            "dry_run",
+            !is_done,
+            "imported",
+            (json_int_t)c->n_new,
+            "changed",
+            (json_int_t)c->n_changed,
+            "unchanged",
+            (json_int_t)c->n_same,
+            "differing",
+            (json_int_t)c->n_differing,
+            "refused",
+            (json_int_t)c->n_refused,
+            "notes",
+            json_object_get(answer, "notes"),
+            "results",
+            json_object_get(answer, "results")));
+    } else {
+        (void)printf(
+            "%s: %u reservations, %u there already, %u refused",
+            is_done ? "imported" : "would import",
+            c->n_new,
+            c->n_same,
+            c->n_refused);
+        if (c->n_changed > 0) {
+            (void)printf("; %s: %u", is_done ? "changed" : "would change", c->n_changed);
+        }
+        if (c->n_differing > 0) {
+            (void)printf("; different, and left out: %u", c->n_differing);
+        }
+        (void)putchar('\n');
+    }
+    return c->n_refused == 0 ? CTL_DONE : CTL_REFUSED;
+}
+
+static int finish(const struct import_run *run, bool is_done)
+{
+    return reservation_import_report(run->line, &run->counts, is_done, NULL);
+}
+
+/* Checks the total against RESERVATIONS_MAX. The node checks each request on its own, and so would
+ * import only the first part of a file that is too large. */
+static int check_capacity(const struct import_run *run)
+{
+    static const char body[] =
+        "{\"sql\":\"SELECT count(*) FROM reservations WHERE origin = 'command'\"}";
+    struct node_response answer;
+    int exit = node_query_sql(ctl_socket(run->line), bytes_of_text(body), &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+
+    json_int_t n = json_integer_value(
+        json_array_get(json_array_get(json_object_get(answer.body, "rows"), 0), 0));
+
+    node_response_deinit(&answer);
+    return n + run->counts.n_new <= RESERVATIONS_MAX
+               ? CTL_DONE
+               : ctl_fail(
+                     CTL_REFUSED,
+                     "%s: %u new reservations, and %lld that commands have made: expected at most "
+                     "%d; nothing is imported",
+                     run->path,
+                     run->counts.n_new,
+                     (long long)n,
+                     RESERVATIONS_MAX);
+}
+
+static int import_all(struct import_run *run)
+{
+    bool is_partial = run->line->values[CTL_OPTION_PARTIAL] != NULL;
+    int exit = each(run, "dry-run=yes");
+
+    exit = exit == CTL_DONE && !is_partial ? check_capacity(run) : exit;
+
+    if (exit != CTL_DONE || run->line->values[CTL_OPTION_DRY_RUN] != NULL) {
+        return exit != CTL_DONE ? exit : finish(run, false);
+    }
+    if (run->counts.n_refused > 0 && !is_partial) {
+        (void)finish(run, false);
+        return ctl_fail(
+            CTL_REFUSED,
+            "nothing is imported; next step: correct or remove these, or import the others with "
+            "--partial");
+    }
+    if (run->counts.n_new == 0) {
+        return finish(run, true);
+    }
+    exit = each(run, is_partial ? "partial=yes" : "");
+    return exit != CTL_DONE ? exit : finish(run, true);
+}
+
+int reservation_import_plan(const struct ctl_line *line, const char *path, const struct plan *plan)
+{
+    struct import_run run = { .line = line, .path = path };
+    int exit = CTL_DONE;
+
+    if (!collect_all(&run, plan)) {
+        exit = ctl_fail(CTL_REFUSED, "out of memory");
+    } else {
+        refuse_contradictions(&run);
+        exit = import_all(&run);
+    }
+    free(run.all);
+    return exit;
+}
+
+int ctl_reservation_import(const struct ctl_line *line)
+{
+    CLEANUP(plan_freep) struct plan *plan = NULL;
+    const int exit = import_file_read(
+        line,
+        import_format_by_name("rsc"),
+        line->arguments[line->n_arguments - 1],
+        PLAN_TEXT_MAX,
+        &plan);
+
+    return exit == CTL_DONE ? reservation_import_plan(line, line->arguments[1], plan) : exit;
+}

@@ -1,0 +1,45 @@
+#ifndef SERVER_CTL_SETTINGS_SETTINGS_H
+#define SERVER_CTL_SETTINGS_SETTINGS_H
+
+#include <stdio.h>
+
+#include "server/config/node_file.h"
+#include "server/manage/ctl/api/settings_text.h"
+
+/* Shared by the `leasehold settings` commands. */
+
+/* Fetches the version number of the active settings, 0 if there are none. Returns the exit code. */
+int ctl_get_settings_version(const struct ctl_line *line, uint64_t *ret_version);
+
+#define SETTINGS_ANY_VERSION UINT64_MAX
+
+struct settings_put {
+    struct bytes text;
+    const char *name;    /* of the file, for messages */
+    const char *file;    /* from ctl_name_file(); NULL for an edit or a rollback */
+    const char *comment; /* default of --comment; may be NULL */
+    uint64_t version;    /* that must still be active, or SETTINGS_ANY_VERSION */
+};
+
+/* Applies settings to the cluster, or with --dry-run prints their effect. Returns the exit code. */
+int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put);
+
+/* Asks a yes/no question on standard output, if that is a terminal, or else on standard error.
+ * Reads the reply from @answers. EOF means no. */
+bool ctl_confirm(FILE *answers, const char *question, bool by_default);
+
+/* Prints a dry run of @file: the effect on clients, and the changes undone. Returns true if that
+ * needs confirmation. */
+bool ctl_print_review(const json_t *forecast, const char *file);
+
+/* Prints the lines in which @text differs from the active settings, or an error. */
+void ctl_print_difference(const struct ctl_line *line, const char *text, const char *label);
+
+/* Prints the warnings in a node's @answer on settings, or that the node is too old to give any. */
+void ctl_print_judgement(const json_t *answer);
+
+/* With --ask, warns of zones that this resolver already has from elsewhere. Returns the exit
+ * code. */
+int ctl_warn_zones(const struct ctl_line *line, const struct settings *settings);
+
+#endif

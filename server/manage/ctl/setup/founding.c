@@ -1,0 +1,95 @@
+#include "server/manage/ctl/setup/founding.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "server/manage/ctl/init/home.h"
+#include "server/manage/ctl/init/init_parts.h"
+#include "server/manage/ctl/init/join.h"
+#include "server/services/pki/first_account.h"
+
+static int write_account(const struct founding *f)
+{
+    const char *refusal =
+        f->user == NULL ? NULL : first_account_write(NODE_HOME_DATA, f->user, f->password);
+
+    return refusal == NULL ? CTL_DONE : ctl_fail(CTL_REFUSED, "%s", refusal);
+}
+
+static int write_node(const struct founding *f, const char *cluster, const char *path)
+{
+    char address[IP4_TEXT_MAX];
+    const struct join_place place = { .address = ip4_format(f->address, address),
+                                      .web_port = f->web_port };
+
+    return join_found(&place, cluster, IP4_ANY, strrchr(path, '/') + 1);
+}
+
+int founding_new(const struct founding *f)
+{
+    const char *cluster = f->cluster == NULL ? INIT_CLUSTER : f->cluster;
+    int exit = home_clear();
+
+    exit = exit == CTL_DONE ? write_account(f) : exit;
+    if (exit == CTL_DONE && write_node(f, cluster, NODE_HOME_FILE) != CTL_DONE) {
+        first_account_remove(NODE_HOME_DATA);
+        return CTL_REFUSED;
+    }
+    return exit;
+}
+
+static int publish_draft(void)
+{
+    const int error =
+        rename(NODE_HOME_DRAFT, NODE_HOME_FILE) == 0 ? file_sync_dir(NODE_HOME_DIR) : errno;
+
+    return error == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, NODE_HOME_FILE ": %s", strerror(error));
+}
+
+int founding_restore_snapshot(const struct founding *f, const struct ctl_snapshot *backup)
+{
+    int exit = home_clear();
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    exit = write_node(f, backup->head.cluster, NODE_HOME_DRAFT);
+    exit = exit == CTL_DONE ? ctl_restore_snapshot(backup, NODE_HOME_DRAFT, f->line) : exit;
+    exit = exit == CTL_DONE ? write_account(f) : exit;
+    if (exit != CTL_DONE) {
+        (void)home_clear();
+        return exit;
+    }
+    return publish_draft();
+}
+
+/* The accounts of a backup take the place of a first one. */
+static int choose_account(struct founding *f, const struct ctl_snapshot *backup)
+{
+    if (snapshot_secrets_have_account(backup)) {
+        f->user = NULL;
+    } else if (f->passphrase != NULL && f->user != NULL && f->password[0] == '\0') {
+        return ctl_fail(CTL_REFUSED, "this backup has no accounts; next step: choose a password");
+    }
+    return CTL_DONE;
+}
+
+int founding_restore(const struct founding *f, const char *backup)
+{
+    struct ctl_snapshot snapshot = { .image = NULL };
+    struct founding chosen = *f;
+    int exit = ctl_read_snapshot(backup, &snapshot);
+
+    exit = exit == CTL_DONE ? snapshot_secrets_unseal(&snapshot, f->passphrase) : exit;
+    exit = exit == CTL_DONE ? choose_account(&chosen, &snapshot) : exit;
+    exit = exit == CTL_DONE ? founding_restore_snapshot(&chosen, &snapshot) : exit;
+    if (exit == CTL_DONE) {
+        (void)snapshot_secrets_describe(&snapshot, f->result);
+    }
+    free(snapshot.image);
+    return exit;
+}

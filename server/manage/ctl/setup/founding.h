@@ -1,0 +1,27 @@
+#ifndef SERVER_CTL_SETUP_FOUNDING_H
+#define SERVER_CTL_SETUP_FOUNDING_H
+
+#include "base/ip4.h"
+#include "server/manage/ctl/cluster/snapshot_secrets.h"
+
+/* Makes this host the first node of a cluster. The functions print any error, and return the exit
+ * code. node.yaml comes last, so whatever is cut off can be repeated. */
+
+struct founding {
+    const char *cluster; /* NULL: the default */
+    struct ip4 address;
+    uint16_t web_port;
+    const char *user, *password; /* the first account; NULL: none */
+    const struct ctl_line *line; /* of `snapshot restore`; NULL: of the page */
+    const char *passphrase;      /* for founding_restore(); NULL: none */
+    json_t *result;              /* likewise: gets what has come back, and what is missing */
+};
+
+/* A cluster without settings, which serves no client yet. */
+int founding_new(const struct founding *f);
+
+/* The cluster in the file @backup, with its name. It serves as soon as the node runs. */
+int founding_restore(const struct founding *f, const char *backup);
+int founding_restore_snapshot(const struct founding *f, const struct ctl_snapshot *backup);
+
+#endif

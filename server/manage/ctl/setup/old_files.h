@@ -1,0 +1,40 @@
+#ifndef SERVER_CTL_SETUP_OLD_FILES_H
+#define SERVER_CTL_SETUP_OLD_FILES_H
+
+#include "server/import/files/import_files.h"
+#include "server/manage/ctl/common/command.h"
+
+/* What the set-up does with the files of the DHCP server that a new cluster replaces. The functions
+ * report on standard error, and return the exit code. */
+enum { OLD_FILES_MAX = CTL_REPEATED_MAX };
+
+struct old_files {
+    const char *charset;   /* of text that is not UTF-8; NULL: a guess */
+    struct import_set set; /* the caller gives it the paths as names */
+};
+
+/* Fills in f->set. A file that it refuses is no failure; the others are read without it. */
+int old_files_recognise(struct old_files *f);
+
+/* Fails if a file was refused, and names each with its line and the cause. */
+int old_files_check(const struct old_files *f);
+
+/* Converts the main file to a network.yaml, which may have errors. The caller frees it. */
+int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **ret_settings);
+
+/* Prints the notes of all files. No text names a flag. */
+void old_files_report(const struct old_files *f);
+
+/* Stores the TSIG keys that the converted settings name in this host's cluster. */
+int old_files_store_keys(const struct old_files *f);
+
+/* Returns whether old_files_import_leases() has anything to import. */
+bool old_files_have_leases(const struct old_files *f);
+
+/* Imports the leases, and the reservations that are not in the settings, into this host's cluster.
+ * Those that cannot be read or are refused are reported, and clear *@ret_is_whole. */
+int old_files_import_leases(const struct old_files *f, bool *ret_is_whole);
+
+void old_files_deinit(struct old_files *f);
+
+#endif

@@ -1,0 +1,67 @@
+#ifndef SERVER_CTL_SETUP_QUESTION_H
+#define SERVER_CTL_SETUP_QUESTION_H
+
+#include <jansson.h>
+
+#include "proto/peer.h"
+#include "server/config/yaml_edit.h"
+#include "server/import/files/import_files.h"
+#include "server/manage/review/clients.h"
+
+/*
+ * The questions of the review: what the old server's files leave open, or what must change in a
+ * cluster. They are about the settings before any answer, so an answer can be changed.
+ *
+ * A question is an object with `id`, `title`, `text`, the `label` of its field, a `suggestion` that
+ * may be empty, and `needed` if clients suffer while it is open. It has a valid `answer`, or an
+ * `error` for an invalid one, or neither. No suggestion is used unasked.
+ */
+struct asking {
+    const struct settings *settings;
+    const struct import_set *files;
+    const json_t *answers;  /* texts by id */
+    struct yaml_edit *edit; /* of the text of `settings`; gets the answers */
+    json_t *questions;      /* out */
+
+    /* The subnet at hand */
+    struct clients clients;
+    bool is_main; /* this node's own, or else the first with clients */
+    /* For titles, like "lan (10.0.0.0/24)", and for `edit` */
+    char name[NETWORK_NAME_MAX + IP4_PREFIX_TEXT_MAX + sizeof " ()"];
+    char path[sizeof "networks/4294967295/subnets/4294967295"];
+};
+
+enum { QUESTION_PATH_MAX = 96, QUESTION_VALUE_MAX = 1024 };
+
+/* Each adds its questions about the subnet at hand, and takes their answers. */
+void question_gateway(struct asking *a);
+void question_dns(struct asking *a);
+void question_pools(struct asking *a);
+
+/* Adds a question for each router that had a delay-threshold, and takes their answers. */
+void question_delays(struct asking *a);
+
+/* Fills in a->questions for all subnets. */
+void question_all(struct asking *a);
+
+/* --- for the questions --- */
+
+struct question {
+    const char *kind; /* the id in the main subnet; in others, their prefix follows */
+    json_t *title_take;
+    const char *text, *label;
+    json_t *suggestion_take;
+    bool is_optional;
+};
+
+/* Adds @q. Returns what was answered, or NULL. */
+const char *question_add(struct asking *a, const struct question *q);
+
+/* Marks the last question as answered with @text; or with @expected, that as invalid. */
+void question_close(struct asking *a, const char *text, const char *expected);
+
+/* Returns the subnet at hand as the second router @file served it, or NULL. */
+const struct plan_subnet *question_subnet_in(
+    const struct asking *a, const struct import_file *file);
+
+#endif

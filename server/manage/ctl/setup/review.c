@@ -1,0 +1,309 @@
+#include "server/manage/ctl/setup/review.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "server/config/node_home.h"
+#include "server/config/settings_notes.h"
+#include "server/manage/ctl/api/settings_text.h"
+#include "server/manage/ctl/init/init_answers.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/setup/question.h"
+#include "server/manage/ctl/setup/review_notes.h"
+#include "server/manage/ctl/setup/switch_over.h"
+#include "server/manage/review/changes.h"
+#include "server/services/json/member.h"
+#include "storage/disk_free.h"
+
+/* --- warnings --- */
+
+static void warn(json_t *warnings, json_t *title_take, const char *text)
+{
+    (void)json_array_append_new(
+        warnings, json_pack("{s:o, s:s}", "title", title_take, "text", text));
+}
+
+json_t *review_host(void)
+{
+    json_t *warnings = json_array();
+
+    if (disk_is_in_memory(access(NODE_HOME_DATA, F_OK) == 0 ? NODE_HOME_DATA : "/var/lib")) {
+        warn(
+            warnings,
+            json_string("The data of this node is in memory"),
+            "A reboot loses its leases, settings and keys. Stop it, put " NODE_HOME_DATA
+            " on a disk, and start it again.");
+    }
+    return warnings;
+}
+
+static void warn_of_links(json_t *warnings, const struct settings *s)
+{
+    struct host_link links[HOST_LINKS_MAX];
+    const unsigned n_links = host_links(links);
+    bool is_attached = false;
+    bool has_ipv4 = false;
+
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        const struct host_link *link = switch_over_find_link(n, links, n_links);
+
+        has_ipv4 = has_ipv4 || n->n_subnets > 0;
+        is_attached = is_attached || link != NULL;
+        if (link != NULL && link->is_private && n->n_subnets > 0 && n->subnets[0].n_pools > 0) {
+            warn(
+                warnings,
+                json_sprintf("%s looks like " INIT_PRIVATE_LINK, link->interface),
+                "If your clients are elsewhere, " INIT_PRIVATE_CURE ".");
+        }
+    }
+    if (!is_attached && has_ipv4) {
+        warn(
+            warnings,
+            json_string("This node has no address in any of these subnets"),
+            "So it would answer nobody. Give it one, or add its own subnet as a network without "
+            "pools.");
+    }
+}
+
+/* The warnings of `settings check`, such as for a blocking class whose network was renamed. */
+static void warn_of_settings(json_t *warnings, const struct settings_file *file, const char *text)
+{
+    struct config_problems *notes = calloc(1, sizeof *notes);
+    const bool is_known =
+        notes != NULL && settings_notes_without_missing(file, bytes_of_text(text), notes) == 0;
+
+    for (unsigned i = 0; is_known && i < problems_kept(notes); i++) {
+        const struct config_problem *note = problems_at(notes, i);
+        char *sentence = table_sentence(note->text);
+
+        warn(
+            warnings,
+            review_notes_place("The settings", note->at.line),
+            sentence == NULL ? "" : sentence);
+        free(sentence);
+    }
+    free(notes);
+}
+
+static bool has_subnet(const struct settings *s, struct ip4_prefix prefix)
+{
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        for (unsigned k = 0; k < n->n_subnets; k++) {
+            if (ip4_prefix_overlaps(n->subnets[k].prefix, prefix)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void warn_of_router(
+    json_t *warnings, const struct import_file *file, const struct settings *s)
+{
+    char prefix[IP4_PREFIX_TEXT_MAX];
+
+    for (const struct plan_network *n = file->router->networks; n != NULL; n = n->next) {
+        for (const struct plan_subnet *subnet = n->subnets; subnet != NULL; subnet = subnet->next) {
+            if (subnet->pools != NULL && !has_subnet(s, subnet->prefix)) {
+                warn(
+                    warnings,
+                    json_sprintf(
+                        "Only %s serves %s", file->name, ip4_prefix_format(subnet->prefix, prefix)),
+                    "The settings lack this subnet. Add it, or leave that router's DHCP server on "
+                    "for it.");
+            }
+        }
+    }
+}
+
+/* --- the files --- */
+
+static void ask_about_refused(json_t *questions, const struct import_file *file)
+{
+    json_t *place = review_notes_place(file->name, file->refusal_line);
+    char *cause = table_sentence(file->refusal);
+
+    (void)json_array_append_new(
+        questions,
+        json_pack(
+            "{s:o, s:o, s:s, s:s, s:b}",
+            "id",
+            json_sprintf("file %s", file->name),
+            "title",
+            json_sprintf("Cannot use %s", json_string_value(place)),
+            "text",
+            cause == NULL ? "" : cause,
+            "file",
+            file->name,
+            "needed",
+            true));
+    free(cause);
+    json_decref(place);
+}
+
+json_t *review_charset(const struct old_files *files)
+{
+    const struct charset_choice *c = &files->set.charset;
+
+    if (c->n < 2) {
+        return NULL;
+    }
+
+    json_t *choices = json_array();
+
+    for (unsigned i = 0; i < c->n; i++) {
+        const struct charset_candidate *one = &c->candidates[i];
+
+        (void)json_array_append_new(
+            choices,
+            json_pack(
+                "{s:s, s:s, s:s}", "value", one->name, "label", one->label, "sample", one->sample));
+    }
+    return json_pack(
+        "{s:s, s:s, s:s, s:s, s:s, s:s*, s:o, s:b}",
+        "id",
+        "charset",
+        "title",
+        "Which of these reads right?",
+        "text",
+        "The files do not name the encoding of their comments and names.",
+        "label",
+        "Encoding",
+        "suggestion",
+        c->name,
+        "answer",
+        files->charset,
+        "choices",
+        choices,
+        "needed",
+        false);
+}
+
+static void review_files(json_t *result, const struct old_files *files)
+{
+    json_t *questions = json_object_get(result, "questions");
+    json_t *list = json_array();
+    json_int_t n_leases = 0;
+
+    for (const struct import_file *f = files->set.at; f < files->set.at + files->set.n; f++) {
+        (void)json_array_append_new(
+            list,
+            json_pack(
+                "{s:s, s:s}", "name", f->name, "what", f->refusal != NULL ? "not used" : f->what));
+        n_leases += f->n_leases;
+        if (f->refusal != NULL) {
+            ask_about_refused(questions, f);
+        }
+    }
+    (void)json_array_append_new(questions, review_charset(files));
+    (void)json_object_set_new(
+        result,
+        "has_losses",
+        json_boolean(review_notes_add(json_object_get(result, "warnings"), &files->set)));
+    (void)json_object_set_new(result, "files", list);
+    (void)json_object_set_new(result, "leases", json_integer(n_leases));
+}
+
+/* --- the settings --- */
+
+static struct settings_file *parse(const char *text)
+{
+    struct settings_file *file = NULL;
+
+    (void)ctl_parse_settings(bytes_of_text(text), SWITCH_OVER_SETTINGS, &file);
+    return file;
+}
+
+/* Returns the text with the answers, which the caller frees; NULL when out of memory. */
+static char *ask(const struct review *r, const struct settings *settings, json_t *questions)
+{
+    struct asking a = {
+        .settings = settings,
+        .files = &r->files->set,
+        .answers = r->is_edited ? NULL : r->answers,
+        .edit = yaml_edit_new(r->settings),
+        .questions = json_array(),
+    };
+
+    if (a.edit == NULL) {
+        json_decref(a.questions);
+        return NULL;
+    }
+    question_all(&a);
+
+    /* They get no fields, because what the edited text says is the decision. */
+    for (size_t i = 0; i < json_array_size(a.questions) && r->is_edited; i++) {
+        (void)json_object_del(json_array_get(a.questions, i), "label");
+        (void)json_object_set_new(json_array_get(a.questions, i), "needed", json_false());
+    }
+    (void)json_array_extend(questions, a.questions);
+    json_decref(a.questions);
+    return yaml_edit_end(a.edit);
+}
+
+/* What was left out of the files may have belonged to any subnet. */
+static json_t *describe(const struct settings *s, bool has_losses)
+{
+    json_t *subnets = clients_describe(s, NULL);
+
+    for (size_t i = 0; has_losses && i < json_array_size(subnets); i++) {
+        (void)json_object_set_new(json_array_get(subnets, i), "ready", json_false());
+    }
+    return subnets;
+}
+
+static void compare_router(
+    json_t *routers, const struct import_file *file, const struct settings_file *settings)
+{
+    if (file->router->networks == NULL) {
+        return;
+    }
+
+    json_t *changes = changes_of_import(file->router, settings->encoded);
+
+    if (changes == NULL) {
+        (void)ctl_fail(0, "%s could not be compared with the settings", file->name);
+    } else if (json_array_size(json_object_get(changes, "changes")) > 0) {
+        (void)json_object_set_new(changes, "name", json_string(file->name));
+        (void)json_array_append(routers, changes);
+    }
+    json_decref(changes);
+}
+
+static void review_settings(json_t *result, const struct review *r)
+{
+    CLEANUP(settings_file_freep) struct settings_file *before = parse(r->settings);
+    char *text =
+        before == NULL ? NULL : ask(r, &before->value, json_object_get(result, "questions"));
+    const bool is_changed = text != NULL && strcmp(text, r->settings) != 0;
+    CLEANUP(settings_file_freep) struct settings_file *after = is_changed ? parse(text) : NULL;
+    const struct settings_file *final = is_changed ? after : before;
+    json_t *warnings = json_object_get(result, "warnings");
+    const struct import_set *set = &r->files->set;
+
+    (void)json_object_set_new(result, "settings", json_string(text == NULL ? r->settings : text));
+    if (text != NULL && final != NULL) {
+        (void)json_object_set_new(
+            result, "subnets", describe(&final->value, member_is_true(result, "has_losses")));
+        warn_of_links(warnings, &final->value);
+        warn_of_settings(warnings, final, text);
+        for (const struct import_file *f = set->at; f < set->at + set->n; f++) {
+            if (f->role == IMPORT_ROUTER) {
+                warn_of_router(warnings, f, &final->value);
+                compare_router(json_object_get(result, "routers"), f, final);
+            }
+        }
+    }
+    free(text);
+}
+
+json_t *review_make(const struct review *r)
+{
+    json_t *result =
+        json_pack("{s:[], s:[], s:o}", "questions", "routers", "warnings", review_host());
+
+    review_files(result, r->files);
+    review_settings(result, r);
+    return result;
+}

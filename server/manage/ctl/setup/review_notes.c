@@ -1,0 +1,110 @@
+#include "server/manage/ctl/setup/review_notes.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/manage/ctl/output/table.h"
+#include "server/services/json/member.h"
+
+/* The report has what exceeds these. */
+enum { PLACES_TEXT_MAX = 80, ALIKE_MAX = 3, WARNINGS_MAX = 100, PATTERN_MAX = 200 };
+
+struct collection {
+    json_t *places; /* by text: two routers often have the same note */
+    json_t *alike;  /* the number of texts, by their pattern */
+    unsigned n_skipped;
+    bool has_losses;
+};
+
+json_t *review_notes_place(const char *file, json_int_t line)
+{
+    return line > 0 ? json_sprintf("%s, line %lld", file, line) : json_string(file);
+}
+
+/* Counts a new text. A thousand that differ only in an address must not bury the others. */
+static bool has_room(struct collection *c, const char *text)
+{
+    char pattern[PATTERN_MAX] = "";
+
+    for (size_t n = 0; *text != '\0' && n < sizeof pattern - 1; text++) {
+        if (isascii(*text) && !isxdigit((unsigned char)*text)) {
+            pattern[n++] = *text;
+        }
+    }
+
+    const json_int_t n_alike = member_number(c->alike, pattern);
+
+    (void)json_object_set_new(c->alike, pattern, json_integer(n_alike + 1));
+    return n_alike < ALIKE_MAX && json_object_size(c->places) < WARNINGS_MAX;
+}
+
+static void add_note(struct collection *c, const struct plan_note *note, const char *file)
+{
+    const char *kind = note->kind == PLAN_LEFT_OUT ? "Not imported: " : "";
+    char *sentence = table_sentence(note->text);
+    json_t *text = json_sprintf("%s%s", kind, sentence == NULL ? "" : sentence);
+    const char *key = text == NULL ? "" : json_string_value(text);
+    const char *before = member_text(c->places, key);
+    json_t *place = review_notes_place(note->file == NULL ? file : note->file, note->line);
+
+    if (before[0] == '\0' && !has_room(c, key)) {
+        c->n_skipped++;
+    } else if (
+        place != NULL && strlen(before) <= PLACES_TEXT_MAX &&
+        strstr(before, json_string_value(place)) == NULL) {
+        (void)json_object_set_new(
+            c->places,
+            key,
+            json_sprintf(
+                "%s%s%s", before, before[0] == '\0' ? "" : "; ", json_string_value(place)));
+    }
+    json_decref(place);
+    json_decref(text);
+    free(sentence);
+}
+
+static void add_notes(
+    struct collection *c, enum plan_note_kind kind, const struct plan *p, const char *file)
+{
+    for (const struct plan_note *n = p == NULL ? NULL : p->notes; n != NULL; n = n->next) {
+        if (n->kind == kind && (!n->is_minor || kind == PLAN_PROBLEM)) {
+            c->has_losses |= kind != PLAN_CHANGED;
+            add_note(c, n, file);
+        }
+    }
+}
+
+bool review_notes_add(json_t *warnings, const struct import_set *set)
+{
+    static const enum plan_note_kind kinds[] = { PLAN_PROBLEM, PLAN_LEFT_OUT, PLAN_CHANGED };
+    struct collection c = { .places = json_object(), .alike = json_object() };
+    const char *text = NULL;
+    json_t *place = NULL;
+
+    for (unsigned k = 0; k < ARRAY_LENGTH(kinds); k++) {
+        add_notes(&c, kinds[k], set->plan, set->name);
+        for (const struct import_file *f = set->at; f < set->at + set->n; f++) {
+            add_notes(&c, kinds[k], f->plan, f->name);
+            add_notes(&c, kinds[k], kinds[k] == PLAN_CHANGED ? NULL : f->router, f->name);
+        }
+    }
+    json_object_foreach(c.places, text, place)
+    {
+        (void)json_array_append_new(
+            warnings, json_pack("{s:O, s:s}", "title", place, "text", text));
+    }
+    if (c.n_skipped > 0) {
+        (void)json_array_append_new(
+            warnings,
+            json_pack(
+                "{s:o, s:s}",
+                "title",
+                json_sprintf("%u more like these", c.n_skipped),
+                "text",
+                "The full report lists them."));
+    }
+    json_decref(c.places);
+    json_decref(c.alike);
+    return c.has_losses;
+}

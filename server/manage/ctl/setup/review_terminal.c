@@ -1,0 +1,213 @@
+#include "server/manage/ctl/setup/review_terminal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/manage/ctl/init/init_answers.h"
+#include "server/manage/ctl/output/review_text.h"
+#include "server/services/json/member.h"
+
+static int fail_unanswered(void)
+{
+    return ctl_fail(CTL_REFUSED, "no answer; nothing was written");
+}
+
+/* --- the report --- */
+
+static void print_question(const char *prefix, const json_t *q)
+{
+    const json_t *choices = json_object_get(q, "choices");
+
+    review_text_line("%s%s", prefix, member_text(q, "title"));
+    review_text_line("  %s", member_text(q, "text"));
+    for (size_t i = 0; i < json_array_size(choices); i++) {
+        const json_t *choice = json_array_get(choices, i);
+
+        review_text_line("  %-13s %s", member_text(choice, "value"), member_text(choice, "sample"));
+    }
+}
+
+static void print_review(const json_t *review)
+{
+    const json_t *routers = json_object_get(review, "routers");
+    const json_t *questions = json_object_get(review, "questions");
+    const json_t *warnings = json_object_get(review, "warnings");
+
+    review_text_print(review);
+    for (size_t i = 0; i < json_array_size(routers); i++) {
+        review_text_line("Compared with %s:", member_text(json_array_get(routers, i), "name"));
+        review_text_print(json_array_get(routers, i));
+    }
+    for (size_t i = 0; i < json_array_size(questions); i++) {
+        const json_t *q = json_array_get(questions, i);
+
+        if (json_object_get(q, "answer") == NULL) {
+            print_question(member_is_true(q, "needed") ? "warning: " : "not decided: ", q);
+        }
+        if (json_object_get(q, "answer") == NULL && member_text(q, "suggestion")[0] != '\0') {
+            review_text_line("  suggestion: %s", member_text(q, "suggestion"));
+        }
+    }
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        print_question("warning: ", json_array_get(warnings, i));
+    }
+    (void)fflush(stdout);
+}
+
+/* --- the answers --- */
+
+static bool is_choice(const json_t *q, const char *answer)
+{
+    const json_t *choices = json_object_get(q, "choices");
+
+    for (size_t i = 0; i < json_array_size(choices); i++) {
+        if (strcmp(member_text(json_array_get(choices, i), "value"), answer) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int review_terminal_charset(
+    const struct ctl_line *line, const struct old_files *files, char ret_charset[INIT_ANSWER_MAX])
+{
+    json_t *q = ctl_is_interactive(line) && files->charset == NULL ? review_charset(files) : NULL;
+    int exit = CTL_DONE;
+
+    ret_charset[0] = '\0';
+    while (q != NULL && exit == CTL_DONE && !is_choice(q, ret_charset)) {
+        print_question("", q);
+        if (!init_prompt(member_text(q, "label"), member_text(q, "suggestion"), ret_charset)) {
+            exit = fail_unanswered();
+        }
+    }
+    json_decref(q);
+    return exit;
+}
+
+static bool is_kind(const json_t *q, const char *kind)
+{
+    const char *id = member_text(q, "id");
+
+    return strncmp(id, kind, strlen(kind)) == 0 && strcspn(id, " ") == strlen(kind);
+}
+
+/* --router answers for the main subnet. --dns does so too, and for all that have no DNS server. */
+static const char *option_for(
+    const struct ctl_line *line, const json_t *q, enum ctl_option *ret_option)
+{
+    const char *id = member_text(q, "id");
+    const bool is_dns = is_kind(q, "dns") || strcmp(id, "shared-dns") == 0;
+
+    *ret_option = is_dns ? CTL_OPTION_DNS : CTL_OPTION_ROUTER;
+    return is_dns || strcmp(id, "router") == 0 || strcmp(id, "shared-router") == 0
+               ? line->values[*ret_option]
+               : NULL;
+}
+
+/* Refuses an option that answers no question, and so would do nothing. */
+static int check_options(const struct ctl_line *line, const json_t *questions)
+{
+    static const enum ctl_option options[] = { CTL_OPTION_ROUTER, CTL_OPTION_DNS };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(options); i++) {
+        bool is_left = line->values[options[i]] != NULL;
+
+        for (size_t k = 0; k < json_array_size(questions) && is_left; k++) {
+            enum ctl_option option = options[i];
+
+            is_left = option_for(line, json_array_get(questions, k), &option) == NULL ||
+                      option != options[i];
+        }
+        if (is_left) {
+            return ctl_fail(
+                CTL_USAGE,
+                "--%s: the old server's configuration sets this",
+                ctl_options[options[i]].name);
+        }
+    }
+    return CTL_DONE;
+}
+
+/* Puts an answer to @q into @answers, if it can get one. */
+static int get_answer(
+    const struct ctl_line *line, bool may_prompt, const json_t *q, json_t *answers)
+{
+    enum ctl_option option = CTL_OPTION_DNS;
+    const char *given = option_for(line, q, &option);
+    const char *error = json_string_value(json_object_get(q, "error"));
+    char typed[INIT_ANSWER_MAX];
+
+    if (given != NULL && error != NULL) {
+        return ctl_fail(CTL_USAGE, "--%s: %s", ctl_options[option].name, error);
+    }
+    while (given == NULL && may_prompt) {
+        if (error == NULL) {
+            print_question("", q);
+        } else {
+            review_text_line("%s", error);
+        }
+        if (!init_prompt(member_text(q, "label"), member_text(q, "suggestion"), typed)) {
+            return fail_unanswered();
+        }
+        given = typed[0] != '\0' ? typed : NULL;
+    }
+    if (given != NULL &&
+        json_object_set_new(answers, member_text(q, "id"), json_string(given)) != 0) {
+        return ctl_fail(CTL_USAGE, "%s: the answer is not UTF-8", member_text(q, "label"));
+    }
+    return CTL_DONE;
+}
+
+/* Reviews again after each answer, which may be invalid, or change later suggestions. */
+static int ask_all(
+    const struct ctl_line *line, const struct review *r, json_t *answers, json_t **review)
+{
+    /* Without an old configuration, the questions of init have been asked. */
+    const bool may_prompt = ctl_is_interactive(line) && r->files->set.main != NULL;
+    int exit = r->files->set.main == NULL
+                   ? CTL_DONE
+                   : check_options(line, json_object_get(*review, "questions"));
+
+    for (size_t i = 0;
+         i < json_array_size(json_object_get(*review, "questions")) && exit == CTL_DONE;) {
+        const json_t *q = json_array_get(json_object_get(*review, "questions"), i);
+        enum ctl_option option = CTL_OPTION_DNS;
+
+        if (json_object_get(q, "answer") != NULL || json_object_get(q, "choices") != NULL ||
+            (!may_prompt && option_for(line, q, &option) == NULL)) {
+            i++;
+            continue;
+        }
+        exit = get_answer(line, may_prompt, q, answers);
+        json_decref(*review);
+        *review = review_make(r);
+    }
+    return exit;
+}
+
+int review_terminal_run(
+    const struct ctl_line *line,
+    const struct old_files *files,
+    const char *settings,
+    char **ret_settings)
+{
+    json_t *answers = json_object();
+    const struct review r = { .files = files, .settings = settings, .answers = answers };
+    json_t *review = review_make(&r);
+    int exit =
+        json_object_get(review, "subnets") == NULL ? CTL_DONE : ask_all(line, &r, answers, &review);
+
+    *ret_settings =
+        json_object_get(review, "subnets") == NULL ? NULL : strdup(member_text(review, "settings"));
+    if (exit == CTL_DONE && *ret_settings == NULL) {
+        exit = ctl_fail(CTL_REFUSED, "this makes no settings; nothing was written");
+    }
+    if (exit == CTL_DONE) {
+        print_review(review);
+    }
+    json_decref(review);
+    json_decref(answers);
+    return exit;
+}

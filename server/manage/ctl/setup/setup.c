@@ -1,0 +1,254 @@
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "proto/level.h"
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/settings_text.h"
+#include "server/manage/ctl/cluster/dashboard.h"
+#include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/init/home.h"
+#include "server/manage/ctl/init/init_answers.h"
+#include "server/manage/ctl/init/init_notify.h"
+#include "server/manage/ctl/init/init_pair.h"
+#include "server/manage/ctl/setup/founding.h"
+#include "server/manage/ctl/setup/review_terminal.h"
+#include "server/manage/ctl/setup/self.h"
+#include "server/manage/ctl/setup/switch_over.h"
+
+/* `leasehold setup`: what the set-up page does for a new cluster, in one command. Each part skips
+ * what is done, so the command can be repeated. */
+
+#define RECEIVER_EXPECTED "the URL of an ntfy topic or a webhook, a mail address, or no"
+
+/* Returns whether the only argument is a network.yaml. No old server's file has this ending. */
+static bool has_own_settings(const struct ctl_line *line)
+{
+    const char *ending = line->n_arguments == 1 ? strrchr(line->arguments[0], '.') : NULL;
+
+    return ending != NULL && (strcmp(ending, ".yaml") == 0 || strcmp(ending, ".yml") == 0);
+}
+
+static int read_files(const struct ctl_line *line, const char *charset, struct old_files *files)
+{
+    *files =
+        (struct old_files){ .charset = charset,
+                            .set.n = has_own_settings(line) ? 0 : (unsigned)line->n_arguments };
+    for (unsigned i = 0; i < files->set.n; i++) {
+        files->set.at[i].name = line->arguments[i];
+    }
+
+    const int exit = old_files_recognise(files);
+
+    return exit == CTL_DONE ? old_files_check(files) : exit;
+}
+
+/* Reads the files, and again if their encoding had to be asked for. @charset gets that answer. */
+static int open_files(
+    const struct ctl_line *line, char charset[INIT_ANSWER_MAX], struct old_files *files)
+{
+    int exit = read_files(line, line->values[CTL_OPTION_CHARSET], files);
+
+    exit = exit == CTL_DONE ? review_terminal_charset(line, files, charset) : exit;
+    if (exit == CTL_DONE && charset[0] != '\0') {
+        old_files_deinit(files);
+        exit = read_files(line, charset, files);
+    }
+    return exit;
+}
+
+/* Makes valid settings before anything is written. The caller frees them, also on failure. */
+static int plan(
+    const struct ctl_line *line,
+    const struct old_files *files,
+    struct ip4 *ret_own,
+    char **ret_settings)
+{
+    struct init_answers a;
+    char *made = NULL;
+
+    old_files_report(files);
+
+    int exit =
+        files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
+
+    if (exit == CTL_DONE) { /* a second server joins later, if at all */
+        exit = init_pair_choose(
+            line,
+            import_ask_target(line).level >= LEVEL_OF_LASTING_RUNS,
+            &a.network.pair_serves_alone);
+    }
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    *ret_own = a.network.own;
+    a.network.may_be_pair = true;
+    if (files->set.main == NULL) {
+        made = first_files_network(&a.network);
+    } else {
+        (void)old_files_convert(files, a.network.pair_serves_alone, &made);
+    }
+    exit = review_terminal_run(line, files, made == NULL ? "" : made, ret_settings);
+    free(made);
+    return exit;
+}
+
+/* Like plan(), for a network.yaml. */
+static int plan_own(
+    const struct ctl_line *line,
+    const struct old_files *files,
+    struct ip4 *ret_own,
+    char **ret_settings)
+{
+    struct settings_file *parsed = NULL;
+    struct init_answers a;
+    uint8_t *text = NULL;
+    size_t n = 0;
+
+    if (line->values[CTL_OPTION_PAIR_SERVES_ALONE] != NULL) {
+        return ctl_fail(
+            CTL_USAGE, "--pair-serves-alone: write that key into %s", line->arguments[0]);
+    }
+    if (!ctl_read_text(line->arguments[0], &text, &n)) {
+        return CTL_REFUSED;
+    }
+
+    char *copy = strndup((const char *)text, n);
+    int exit = ctl_parse_settings(bytes_of(text, n), line->arguments[0], &parsed);
+
+    exit = exit == CTL_DONE ? init_answers_get_link(line, &a) : exit;
+    if (exit == CTL_DONE) {
+        *ret_own = a.network.own;
+        exit = review_terminal_run(line, files, copy == NULL ? "" : copy, ret_settings);
+    }
+    (void)settings_file_free(parsed);
+    free(copy);
+    free(text);
+    return exit;
+}
+
+static int become_node(const struct ctl_line *line, struct ip4 own)
+{
+    const struct founding f = { .cluster = line->values[CTL_OPTION_CLUSTER_NAME],
+                                .address = own,
+                                .web_port = home_web_port() };
+    const char *config = node_home_find();
+    struct as_owner before;
+    json_int_t version = 0;
+    int exit = home_enter(&before);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    if (config == NULL || strcmp(config, NODE_HOME_FILE) != 0) {
+        exit = founding_new(&f);
+    }
+    as_owner_end(&before);
+    exit = exit == CTL_DONE ? home_start_node() : exit;
+    return exit == CTL_DONE ? switch_over_check_due(&version) : exit;
+}
+
+/* Returns whether the response of @route has an entry in its list @key. */
+static bool has_any(const struct ctl_request *route, const char *key)
+{
+    const struct node_request request = { .socket = NODE_FILE_SOCKET, .route = route };
+    struct node_response answer;
+    bool has = false;
+
+    if (node_call(&request, NULL, &answer) == CTL_DONE) {
+        has = json_array_size(json_object_get(answer.body, key)) > 0;
+        node_response_deinit(&answer);
+    }
+    return has;
+}
+
+static int put_receiver(const struct ctl_line *line, char *text)
+{
+    char *rest = NULL;
+    const char *target = strtok_r(text, " ", &rest);
+    const char *kind = target == NULL ? NULL : init_notify_kind(target);
+    struct node_response answer;
+
+    if (kind == NULL) {
+        return ctl_fail(CTL_USAGE, "--notify: expected " RECEIVER_EXPECTED);
+    }
+
+    json_t *body = json_pack("{s:s, s:s*}", kind, target, "server", strtok_r(NULL, " ", &rest));
+    const int exit = ctl_call(line, REQUEST(put_receiver), kind, body, &answer);
+
+    json_decref(body);
+    if (exit == CTL_DONE) {
+        node_response_deinit(&answer);
+        /* A receiver that is down is reported, but must not keep clients waiting. */
+        (void)self_run(SELF_WORDS("notify", "test"), STDOUT_FILENO);
+    }
+    return exit;
+}
+
+static int add_receiver(const struct ctl_line *line)
+{
+    const char *given = line->values[CTL_OPTION_NOTIFY];
+    char text[INIT_ANSWER_MAX];
+
+    (void)snprintf(text, sizeof text, "%s", given == NULL ? "no" : given);
+    if (given == NULL && ctl_is_interactive(line) &&
+        !has_any(REQUEST(list_receivers), "receivers") &&
+        !init_prompt("who is notified: " RECEIVER_EXPECTED, "no", text)) {
+        return ctl_fail(CTL_REFUSED, "no answer; next step: run this again");
+    }
+    return strcmp(text, "no") == 0 ? CTL_DONE : put_receiver(line, text);
+}
+
+/* Takes standard input for the password, so it comes after the other questions. */
+static int add_account(const struct ctl_line *line)
+{
+    const char *path = line->values[CTL_OPTION_PASSWORD_FILE];
+
+    if ((path == NULL && !ctl_is_interactive(line)) ||
+        has_any(REQUEST(list_accounts), "accounts")) {
+        return CTL_DONE;
+    }
+    if (path != NULL && freopen(path, "r", stdin) == NULL) {
+        return ctl_fail(CTL_REFUSED, "%s: %s", path, strerror(errno));
+    }
+    (void)puts("The account admin, for the dashboard:");
+    return self_run(SELF_WORDS("account", "add", "admin", "--role", "admin"), STDOUT_FILENO);
+}
+
+int ctl_setup(const struct ctl_line *line)
+{
+    struct old_files files;
+    char charset[INIT_ANSWER_MAX] = "";
+    struct ip4 own = IP4_ANY;
+    char *settings = NULL;
+
+    (void)unsetenv("LEASEHOLD_NODE"); /* all requests are for this host's node */
+    (void)unsetenv("LEASEHOLD_SOCKET");
+
+    int exit = open_files(line, charset, &files);
+
+    if (exit == CTL_DONE) {
+        exit = (has_own_settings(line) ? plan_own : plan)(line, &files, &own, &settings);
+    }
+
+    struct switch_over order = {
+        .settings = settings,
+        .files = &files,
+        .comment = "set up by a command",
+        .is_forced = line->values[CTL_OPTION_FORCE] != NULL,
+    };
+
+    exit = exit == CTL_DONE ? become_node(line, own) : exit;
+    exit = exit == CTL_DONE ? add_receiver(line) : exit;
+    exit = exit == CTL_DONE ? add_account(line) : exit;
+    exit = exit == CTL_DONE ? switch_over_run(&order) : exit;
+    free(settings);
+    old_files_deinit(&files);
+    if (exit == CTL_DONE) {
+        (void)puts("The cluster serves; leasehold node invite adds a node. Open its dashboard:");
+        (void)dashboard_invite(NODE_FILE_SOCKET, ROLE_ADMIN, false);
+    }
+    return exit;
+}

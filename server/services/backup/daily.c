@@ -1,0 +1,105 @@
+#include "server/services/backup/daily.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/log.h"
+#include "server/config/read_file.h"
+#include "storage/store.h"
+
+bool daily_is_due(const struct backup_record *record, struct daily_clock clock)
+{
+    const int64_t age_ms = (int64_t)clock.now_ms - (int64_t)record->saved_ms;
+
+    /* A backup that has killed the node must not do so again at each start. */
+    if (record->began_ms != 0 && clock.now_ms - record->began_ms < DAILY_RETRY_MS) {
+        return false;
+    }
+    if (record->saved_ms != 0 && age_ms >= DAILY_PERIOD_MS) {
+        return true;
+    }
+    if (record->saved_ms != 0 && clock.saved_up_ms != 0) {
+        return clock.up_ms - clock.saved_up_ms >= DAILY_PERIOD_MS;
+    }
+    return (record->saved_ms == 0 || age_ms < clock.up_ms) && clock.up_ms >= DAILY_FIRST_MS;
+}
+
+static void move_past(void *data, const struct rotation_file *file)
+{
+    struct instant *at = data;
+
+    *at = instant_max(*at, instant_add_ms(file->saved_at, 1000));
+}
+
+struct instant daily_after_newest(const struct rotation *r, struct instant now)
+{
+    (void)rotation_visit(r, move_past, &now); /* saving reports any error */
+    return now;
+}
+
+struct scrub {
+    const char *saved;
+    bool is_saved_whole;
+    unsigned n_damaged;
+};
+
+/* A file that cannot be read stays, because the error may pass. */
+static void delete_if_damaged(void *data, const struct rotation_file *file)
+{
+    struct scrub *s = data;
+    uint8_t *image = NULL;
+    size_t n = 0;
+
+    if (config_read_file(file->path, (size_t)file->n_bytes, &image, &n) != 0) {
+        return;
+    }
+    if (!store_image_is_whole(bytes_of(image, n))) {
+        s->n_damaged += unlink(file->path) == 0;
+    } else if (strcmp(file->name, s->saved) == 0) {
+        s->is_saved_whole = true;
+    }
+    free(image);
+}
+
+unsigned daily_save(
+    const struct rotation *r,
+    struct bytes image,
+    struct instant now,
+    const struct daily_room *room,
+    char ret_error[BACKUP_ERROR_MAX])
+{
+    const uint64_t share = room->space / DAILY_SPACE_DIVISOR;
+    const struct rotation_limit older = { DAILY_KEEP - 1, share > image.n ? share - image.n : 0 };
+    char name[ROTATION_NAME_MAX];
+    struct scrub scrub = { .saved = name };
+    unsigned n_deleted = 0;
+
+    ret_error[0] = '\0';
+    if (room->free < room->reserve + image.n) {
+        (void)snprintf(
+            ret_error,
+            BACKUP_ERROR_MAX,
+            "the disk needs %" PRIu64 " MB more free space",
+            ((room->reserve + image.n - room->free) >> 20) + 1);
+        return 0;
+    }
+
+    int error = rotation_save(r, image, now, name);
+
+    error = error == 0 ? rotation_visit(r, delete_if_damaged, &scrub) : error;
+    error = error == 0 && !scrub.is_saved_whole ? EIO : error;
+    if (error == 0) {
+        error = rotation_prune(r, name, older, &n_deleted);
+        log_info(
+            "backup-saved", "file=%s/%s bytes=%zu deleted=%u", r->dir, name, image.n, n_deleted);
+    }
+    if (error != 0) {
+        (void)snprintf(
+            ret_error, BACKUP_ERROR_MAX, "cannot write to %.120s: %s", r->dir, strerror(error));
+    }
+    return scrub.n_damaged;
+}

@@ -1,0 +1,45 @@
+#ifndef SERVER_DNS_ANSWER_NAMESERVER_H
+#define SERVER_DNS_ANSWER_NAMESERVER_H
+
+#include <uv.h>
+
+#include "replication/replica.h"
+#include "server/services/dns/answer/listener.h"
+
+/*
+ * The authoritative DNS server of this node: its part on the main loop.
+ *
+ * The listener thread passes queries to the loop, which looks them up in the same rows that DHCP
+ * uses, a bounded number per loop iteration. The thread and its sockets exist only once the
+ * settings have a zone to answer for. Main loop only; lives as long as the process.
+ */
+struct nameserver;
+
+struct nameserver_config {
+    uint32_t node;
+    const struct store *store;
+    struct replica *replica;
+    void *data;
+    /* Lists the addresses and ports to listen on. */
+    void (*endpoints)(void *data, struct endpoints *ret_endpoints);
+    /* Returns the address of member @node for its A record (ns1, ...), or IP4_ANY if unknown. */
+    struct ip4 (*address_of)(void *data, uint32_t node);
+    /* Returns whether @address is in a named prefix that may have ended in a power cut. */
+    bool (*is_unconfirmed)(void *data, struct ip6 address);
+};
+
+/* Returns 0 or ERR_NOMEM. */
+int nameserver_new(
+    struct nameserver **ret_nameserver, uv_loop_t *loop, const struct nameserver_config *config);
+
+/* Adapts to changes of the settings, the members and the interface addresses. Call every tick. */
+void nameserver_tick(struct nameserver *a);
+
+/* Returns the state of the sockets (borrowed), or NULL if this node has never had a zone. */
+const struct listener_report *nameserver_report(const struct nameserver *a);
+
+/* Returns the number of queries with @outcome, and sets *@ret_name to its metric label. */
+uint64_t nameserver_count(
+    const struct nameserver *a, enum dns_query_outcome outcome, const char **ret_name);
+
+#endif

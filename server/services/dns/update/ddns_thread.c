@@ -1,0 +1,337 @@
+#include "server/services/dns/update/ddns_thread.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "base/array.h"
+#include "base/err.h"
+#include "base/log.h"
+#include "base/monotonic.h"
+#include "base/priority.h"
+#include "server/services/dns/update/dns_request.h"
+
+enum {
+    TICK_MS = 50,
+    TRANSACTIONS_MAX = 16 * UPDATER_IN_FLIGHT_MAX, /* each takes a socket */
+};
+
+struct transaction {
+    struct updater_request request;
+    struct dns_request dns_request;
+};
+
+struct ddns_thread {
+    int wake_fd;
+    _Atomic(struct ddns_input *) input;
+    _Atomic(struct ddns_report *) report;
+    _Atomic int64_t allowed_until_ms;
+
+    /* Private to the thread. */
+    uint64_t epoch;
+    struct updater *updater; /* NULL during an epoch: it has failed */
+    struct tsig_keys *keys;
+    struct dynamic_ranges *ranges;
+    struct instant ticked_at;
+    struct log_limit refusals;
+    struct ddns_report next;
+    unsigned n_transactions; /* in flight: the first so many of `transactions` */
+    struct transaction *transactions[TRANSACTIONS_MAX];
+    struct transaction storage[TRANSACTIONS_MAX];
+};
+
+struct ddns_input *ddns_input_free(struct ddns_input *o)
+{
+    if (o != NULL) {
+        (void)tsig_keys_free(o->keys);
+        free((void *)o->targets);
+        (void)dynamic_ranges_free(o->ranges);
+        free(o->rows);
+    }
+    free(o);
+    return NULL;
+}
+
+struct ddns_report *ddns_report_free(struct ddns_report *n)
+{
+    if (n != NULL) {
+        free(n->outcomes);
+    }
+    free(n);
+    return NULL;
+}
+
+static struct instant now(void)
+{
+    return (struct instant){ monotonic_ms() };
+}
+
+static bool may_send(struct ddns_thread *t)
+{
+    return monotonic_ms() < atomic_load(&t->allowed_until_ms);
+}
+
+/* --- input and reports --- */
+
+static void report_state(void *data, uint64_t version, enum name_dns dns)
+{
+    struct ddns_report *n = &((struct ddns_thread *)data)->next;
+
+    if (ARRAY_RESERVE(n->outcomes, n->outcomes_capacity, n->n_outcomes + 1)) {
+        n->outcomes[n->n_outcomes++] = (struct ddns_outcome){ version, dns };
+    } else {
+        n->is_broken = true;
+    }
+}
+
+static void abandon(void *data, const struct ddns_row *row, const struct ddns_server *server)
+{
+    const struct abandoned_zone one = { row->target->zone, *server, 1 };
+
+    abandoned_add(&((struct ddns_thread *)data)->next.abandoned, &one);
+}
+
+static bool is_dynamic(void *data, struct ip address)
+{
+    return dynamic_ranges_have(((struct ddns_thread *)data)->ranges, address);
+}
+
+static void end_updater(struct ddns_thread *t)
+{
+    for (; t->n_transactions > 0; t->n_transactions--) {
+        dns_request_end(&t->transactions[t->n_transactions - 1]->dns_request, DDNS_TIMEOUT);
+    }
+    t->updater = updater_free(t->updater);
+}
+
+static int follow(struct ddns_thread *t, const struct ddns_input *o)
+{
+    int r = o->targets == NULL ? 0 : updater_configure(t->updater, o->targets, o->n_targets);
+
+    for (size_t i = 0; i < o->n_rows && r == 0; i++) {
+        r = updater_put(t->updater, &o->rows[i]);
+    }
+    if (r == 0 && o->starts) {
+        updater_start(t->updater, now());
+    }
+    if (r == 0 && o->retries) {
+        updater_retry_now(t->updater, o->compares);
+    }
+    return r;
+}
+
+static void take_input(struct ddns_thread *t)
+{
+    const struct updater_ops ops = { t, report_state, abandon, is_dynamic };
+    struct ddns_input *o = atomic_exchange(&t->input, NULL);
+    uint64_t seed = 0;
+
+    if (o == NULL) {
+        return;
+    }
+    if (o->keys != NULL) {
+        (void)tsig_keys_free(t->keys);
+        t->keys = o->keys;
+        o->keys = NULL;
+    }
+    if (o->ranges != NULL) {
+        (void)dynamic_ranges_free(t->ranges);
+        t->ranges = o->ranges;
+        o->ranges = NULL;
+    }
+    if (o->epoch != t->epoch) {
+        end_updater(t);
+        t->epoch = o->epoch;
+        t->next.is_broken =
+            t->epoch != 0 && (getrandom(&seed, sizeof seed, 0) != (ssize_t)sizeof seed ||
+                              t->keys == NULL || updater_new(&t->updater, &ops, seed) != 0);
+    }
+    if (t->updater != NULL && follow(t, o) != 0) {
+        end_updater(t);
+        t->next.is_broken = true;
+    }
+    (void)ddns_input_free(o);
+}
+
+static void give_report(struct ddns_thread *t)
+{
+    struct ddns_report *n = atomic_load(&t->report) == NULL ? malloc(sizeof *n) : NULL;
+
+    if (n == NULL) {
+        return;
+    }
+    *n = t->next;
+    n->epoch = t->epoch;
+    if (t->updater != NULL) {
+        n->knows_failures = updater_knows_failures(t->updater, now());
+        n->n_failures = updater_failures(t->updater, now(), n->failures, DDNS_FAILURES_MAX);
+    }
+    t->next.outcomes = NULL;
+    t->next.n_outcomes = t->next.outcomes_capacity = 0;
+    t->next.abandoned.n = 0;
+    atomic_store(&t->report, n);
+}
+
+/* --- transactions --- */
+
+static void count(struct ddns_counters *all, const struct transaction *transaction)
+{
+    const struct ddns_server *server = &transaction->request.server;
+    unsigned i = 0;
+
+    while (i < all->n && memcmp(&all->at[i].server, server, sizeof *server) != 0) {
+        i++;
+    }
+    if (i < DDNS_COUNTED_SERVERS_MAX) {
+        all->n += i == all->n;
+        all->at[i].server = *server;
+        all->at[i].counts[transaction->dns_request.answer.result]++;
+    }
+}
+
+/* Logs the name, because no event reports a single record that the server refuses. */
+static void log_failure(struct ddns_thread *t, const struct transaction *transaction)
+{
+    enum ddns_result result = transaction->dns_request.answer.result;
+    char name[DDNS_TEXT_MAX];
+    char server[DDNS_SERVER_TEXT_MAX];
+    unsigned n_suppressed = 0;
+
+    if (!ddns_result_is_definite(result) && log_limit_pass(&t->refusals, now().ms, &n_suppressed)) {
+        log_warning(
+            "dns-update-failed",
+            "name=%s server=%s answer=%s suppressed=%u",
+            ddns_name_format(&transaction->request.message.name, name),
+            ddns_server_format(&transaction->request.server, server),
+            ddns_result_text(result),
+            n_suppressed);
+    }
+}
+
+static void end_transaction(struct ddns_thread *t, unsigned i)
+{
+    struct transaction *transaction = t->transactions[i];
+
+    if (!ddns_is_query(transaction->request.message.form)) {
+        count(&t->next.counters, transaction);
+        log_failure(t, transaction);
+    }
+    updater_answer(t->updater, &transaction->request, &transaction->dns_request.answer, now());
+    t->transactions[i] = t->transactions[--t->n_transactions];
+    t->transactions[t->n_transactions] = transaction;
+}
+
+static void begin_transactions(struct ddns_thread *t)
+{
+    while (t->n_transactions < TRANSACTIONS_MAX && may_send(t) &&
+           updater_next(t->updater, now(), &t->transactions[t->n_transactions]->request)) {
+        struct transaction *transaction = t->transactions[t->n_transactions++];
+        const struct updater_request *r = &transaction->request;
+        const struct tsig_key *key = NULL;
+
+        if (r->upstream->is_unsigned || tsig_keys_choose(t->keys, r->upstream->key, &key)) {
+            dns_request_begin(&transaction->dns_request, &r->server, &r->message, key, now());
+        } else {
+            transaction->dns_request =
+                (struct dns_request){ .is_over = true, .answer.result = DDNS_NOKEY };
+        }
+        if (transaction->dns_request.is_over) {
+            end_transaction(t, t->n_transactions - 1);
+        }
+    }
+}
+
+static void wait_and_listen(struct ddns_thread *t)
+{
+    struct pollfd fds[TRANSACTIONS_MAX + 1];
+    unsigned n = t->n_transactions;
+    eventfd_t n_wakeups = 0;
+
+    for (unsigned i = 0; i < n; i++) {
+        fds[i] = dns_request_pollfd(&t->transactions[i]->dns_request);
+    }
+    fds[n] = (struct pollfd){ .fd = t->wake_fd, .events = POLLIN };
+    (void)poll(fds, n + 1, t->epoch == 0 ? -1 : TICK_MS);
+    if (fds[n].revents != 0) {
+        (void)eventfd_read(t->wake_fd, &n_wakeups);
+    }
+    while (n-- > 0) {
+        dns_request_process(&t->transactions[n]->dns_request, fds[n].revents, may_send(t), now());
+        if (t->transactions[n]->dns_request.is_over) {
+            end_transaction(t, n);
+        }
+    }
+}
+
+static void *run(void *data) __attribute__((__noreturn__));
+
+static void *run(void *data)
+{
+    struct ddns_thread *t = data;
+
+    priority_set_background();
+    for (;;) {
+        wait_and_listen(t);
+        take_input(t);
+        if (t->updater != NULL && now().ms - t->ticked_at.ms >= TICK_MS / 2) {
+            t->ticked_at = now();
+            updater_tick(t->updater, t->ticked_at);
+        }
+        if (t->updater != NULL) {
+            begin_transactions(t);
+        }
+        give_report(t);
+    }
+}
+
+/* --- called by the main loop --- */
+
+int ddns_thread_new(struct ddns_thread **ret_thread)
+{
+    struct ddns_thread *t = calloc(1, sizeof *t);
+    pthread_t thread;
+
+    if (t == NULL) {
+        return ERR_NOMEM;
+    }
+    t->refusals = (struct log_limit){ .burst = 5, .interval_ms = 60000 };
+    for (unsigned i = 0; i < TRANSACTIONS_MAX; i++) {
+        t->transactions[i] = &t->storage[i];
+    }
+    t->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    if (t->wake_fd < 0 || pthread_create(&thread, NULL, run, t) != 0) {
+        if (t->wake_fd >= 0) {
+            (void)close(t->wake_fd);
+        }
+        free(t);
+        return ERR_LIMIT;
+    }
+    (void)pthread_setname_np(thread, "dns-updates");
+    (void)pthread_detach(thread);
+    *ret_thread = t;
+    return 0;
+}
+
+bool ddns_thread_give(struct ddns_thread *t, struct ddns_input *input)
+{
+    if (atomic_load(&t->input) != NULL) {
+        return false;
+    }
+    atomic_store(&t->input, input);
+    (void)eventfd_write(t->wake_fd, 1);
+    return true;
+}
+
+struct ddns_report *ddns_thread_take(struct ddns_thread *t)
+{
+    return atomic_exchange(&t->report, NULL);
+}
+
+void ddns_thread_allow(struct ddns_thread *t, int64_t ms)
+{
+    atomic_store(&t->allowed_until_ms, monotonic_ms() + ms);
+}

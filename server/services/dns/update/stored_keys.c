@@ -1,0 +1,42 @@
+#include "server/services/dns/update/stored_keys.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/hash.h"
+
+const char *stored_key_id(const char *name, char out[STORED_KEY_ID_MAX])
+{
+    if (strlen(name) < STORED_KEY_ID_MAX) {
+        (void)snprintf(out, STORED_KEY_ID_MAX, "%s", name);
+    } else { /* no domain name has two dots in a row */
+        (void)snprintf(
+            out, STORED_KEY_ID_MAX, "%.22s..%016" PRIx64, name, hash64(bytes_of_text(name), 0));
+    }
+    return out;
+}
+
+void stored_keys_merge(const struct store *s, struct tsig_keys *keys)
+{
+    const struct cluster_secret *row = NULL;
+    struct tsig_key key;
+
+    for (unsigned at = 0; (row = store_next_secret(s, SECRET_KIND_TSIG, &at)) != NULL;) {
+        if (tsig_key_parse(row->hidden, &key)) {
+            tsig_keys_put(keys, &key);
+        }
+    }
+    explicit_bzero(&key, sizeof key);
+}
+
+uint64_t stored_keys_revision(const struct store *s)
+{
+    const struct cluster_secret *row = NULL;
+    uint64_t revision = 0;
+
+    for (unsigned at = 0; (row = store_next_secret(s, SECRET_KIND_TSIG, &at)) != NULL;) {
+        revision += hash64(row->name, row->version);
+    }
+    return revision;
+}

@@ -1,0 +1,214 @@
+#include "server/services/json/rows.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "base/memory.h"
+#include "base/printable.h"
+
+struct builder {
+    enum rows_shape shape;
+    unsigned n_columns, n_rows;
+    json_t *names; /* an array of strings */
+    FILE *out;
+    size_t n_bytes; /* written to `out` */
+    size_t bytes_max;
+    char last[ROWS_LAST_MAX];
+    bool has_failed, is_full;
+};
+
+static void put(struct builder *b, const char *text, size_t n)
+{
+    b->is_full = b->is_full || n > b->bytes_max - b->n_bytes;
+    if (!b->is_full) {
+        b->has_failed = fwrite(text, 1, n, b->out) != n || b->has_failed;
+        b->n_bytes += n;
+    }
+}
+
+void rows_pass_columns(void *data, unsigned n, const char *const *names)
+{
+    (void)data;
+    (void)n;
+    (void)names;
+}
+
+json_t *rows_text(const char *text)
+{
+    json_t *string = json_string(text); /* NULL when it is not UTF-8 */
+
+    if (string != NULL) {
+        return string;
+    }
+
+    size_t size = strlen(text) * 4 + 8;
+    char *escaped = malloc(size);
+
+    if (escaped == NULL) {
+        return NULL;
+    }
+    string = json_string(printable(bytes_of_text(text), escaped, size));
+    free(escaped);
+    return string;
+}
+
+json_t *rows_address(struct ip4 address)
+{
+    char text[IP4_TEXT_MAX];
+
+    return ip4_is_any(address) ? json_null() : json_string(ip4_format(address, text));
+}
+
+/* jansson's dump callback. A non-zero result aborts the dump. */
+static int take_text(const char *text, size_t n, void *data)
+{
+    struct builder *b = data;
+
+    put(b, text, n);
+    return b->is_full || b->has_failed ? -1 : 0;
+}
+
+static void dump(struct builder *b, json_t *value_take)
+{
+    const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_ENCODE_ANY;
+
+    if (value_take == NULL || json_dump_callback(value_take, take_text, b, flags) != 0) {
+        b->has_failed = b->has_failed || !b->is_full;
+    }
+    json_decref(value_take);
+}
+
+static void take_columns(void *data, unsigned n, const char *const *names)
+{
+    struct builder *b = data;
+
+    b->n_columns = n;
+    for (unsigned i = 0; i < n; i++) {
+        b->has_failed = json_array_append_new(b->names, rows_text(names[i])) != 0 || b->has_failed;
+    }
+}
+
+/* Numbers keep SQLite's formatting, which is valid JSON except for infinities. */
+static json_t *cell_value(const struct query_cell *cell)
+{
+    if (cell->text == NULL) {
+        return json_null();
+    }
+
+    json_t *number = cell->is_number ? json_loads(cell->text, JSON_DECODE_ANY, NULL) : NULL;
+
+    return number != NULL ? number : rows_text(cell->text);
+}
+
+static json_t *row_value(struct builder *b, unsigned n, const struct query_cell *cells)
+{
+    json_t *row = b->shape == ROWS_AS_ARRAYS ? json_array() : json_object();
+
+    for (unsigned i = 0; i < n && row != NULL; i++) {
+        json_t *value = cell_value(&cells[i]);
+        const char *name = json_string_value(json_array_get(b->names, i));
+        int r = b->shape == ROWS_AS_ARRAYS ? json_array_append_new(row, value)
+                                           : json_object_set_new(row, name, value);
+
+        b->has_failed = r != 0 || b->has_failed;
+    }
+    return row;
+}
+
+static bool is_too_long(const struct builder *b, unsigned n, const struct query_cell *cells)
+{
+    size_t all = 0;
+
+    for (unsigned i = 0; i < n; i++) {
+        all += cells[i].text == NULL ? 0 : strlen(cells[i].text);
+    }
+    return all > b->bytes_max;
+}
+
+/* A row that exceeds the limit is not started, or is rolled back. */
+static bool take_row(void *data, unsigned n, const struct query_cell *cells)
+{
+    struct builder *b = data;
+    size_t before = b->n_bytes;
+
+    if (is_too_long(b, n, cells)) {
+        return false;
+    }
+    put(b, b->n_rows == 0 ? "[" : ",\n", b->n_rows == 0 ? 1 : 2);
+    dump(b, row_value(b, n, cells));
+    if (b->is_full) {
+        b->n_bytes = before;
+        return false;
+    }
+    b->n_rows++;
+    (void)snprintf(
+        b->last, sizeof b->last, "%s", n == 0 || cells[0].text == NULL ? "" : cells[0].text);
+    return true;
+}
+
+/* Runs the statement into b->out. Returns what query_run() does. */
+static int run(
+    struct builder *b,
+    const char *database,
+    const char *sql,
+    const struct query_limits *limits,
+    char *error)
+{
+    const struct query_sink sink = { .data = b, .columns = take_columns, .row = take_row };
+    int r = query_run(database, sql, limits, &sink, error);
+
+    /* Overwrite the partial output of a row that did not fit. */
+    b->has_failed = fseeko(b->out, (off_t)b->n_bytes, SEEK_SET) != 0 ||
+                    fputs(b->n_rows == 0 ? "[]" : "]", b->out) < 0 || fputc('\0', b->out) < 0 ||
+                    b->has_failed;
+    return r;
+}
+
+int rows_run(
+    const char *database,
+    const char *sql,
+    const struct query_limits *limits,
+    enum rows_shape shape,
+    struct rows *ret_rows)
+{
+    struct builder b = {
+        .shape = shape,
+        .names = json_array(),
+        .bytes_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT),
+    };
+    struct rows rows = { .n = 0 };
+    size_t size = 0;
+    int r = ERR_NOMEM;
+
+    b.out = open_memstream(&rows.list, &size);
+    if (b.out != NULL && b.names != NULL) {
+        r = run(&b, database, sql, limits, rows.error);
+    }
+    if (b.out != NULL && fclose(b.out) != 0) {
+        b.has_failed = true;
+    }
+    rows.is_truncated = r == QUERY_TRUNCATED;
+    rows.n = b.n_rows;
+    memcpy(rows.last, b.last, sizeof rows.last);
+    rows.columns = json_dumps(b.names, JSON_COMPACT | JSON_ENSURE_ASCII);
+    json_decref(b.names);
+    r = r == QUERY_TRUNCATED ? 0 : r;
+    if (r == 0 && (b.has_failed || rows.columns == NULL)) {
+        r = ERR_NOMEM;
+    }
+    if (r != 0) {
+        rows_deinit(&rows);
+    }
+    *ret_rows = rows;
+    return r;
+}
+
+void rows_deinit(struct rows *r)
+{
+    free(r->columns);
+    free(r->list);
+    r->columns = NULL;
+    r->list = NULL;
+}

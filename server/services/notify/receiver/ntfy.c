@@ -1,0 +1,44 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "server/services/notify/receiver/format.h"
+#include "server/services/notify/receiver/sending.h"
+
+/* A notification for a topic of ntfy. */
+
+char *format_ntfy(const struct notification *n, const char *topic)
+{
+    static const int priorities[] = {
+        [NOTIFICATION_INFO] = 3,
+        [NOTIFICATION_WARNING] = 4,
+        [NOTIFICATION_CRITICAL] = 5,
+    };
+    struct notification_texts t;
+
+    notification_texts(n, &t);
+    /* ntfy shows an empty message as "triggered". */
+    return sending_dump(json_pack(
+        "{s:s, s:s, s:s, s:i, s:s*}",
+        "topic",
+        topic,
+        "title",
+        t.title,
+        "message",
+        t.text[0] == '\0' ? t.title : t.text,
+        "priority",
+        priorities[n->severity],
+        "click",
+        t.link[0] == '\0' ? NULL : t.link));
+}
+
+struct outbound_result send_ntfy(const struct sending *s)
+{
+    struct http_call call = s->call;
+    const char *topic = strrchr(call.url, '/') + 1;
+    char root[RECEIVER_URL_MAX + 1];
+
+    (void)snprintf(root, sizeof root, "%.*s", (int)(topic - call.url), call.url);
+    call.url = root;
+    call.secrets[0] = topic;
+    return sending_post(call, format_ntfy(s->message, topic), NULL);
+}

@@ -1,0 +1,370 @@
+#include "server/services/oidc/oidc.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "base/err.h"
+#include "base/log.h"
+#include "base/monotonic.h"
+#include "base/printable.h"
+#include "server/config/node_file.h"
+#include "server/config/shared_keys.h"
+#include "server/services/json/member.h"
+#include "server/services/oidc/id_token.h"
+#include "server/services/oidc/provider.h"
+
+enum { LOG_BURST = 100, LOG_INTERVAL_MS = 1000 };
+
+struct oidc {
+    const struct node_config *node;
+    struct peer_https https;
+    int stop_fd;
+    struct attempt_key key;
+
+    pthread_mutex_t lock; /* guards the members below */
+    unsigned n_waiting;
+    struct ip4 waiting[OIDC_WAITING_MAX]; /* the browsers that wait for the provider */
+    unsigned n_used;
+    char used[OIDC_USED_MAX][ATTEMPT_SECRET_MAX]; /* a ring of the latest states */
+    struct log_limit log_limit;
+    uint64_t n_changes;
+    size_t n_shared;
+    uint8_t shared[SECRET_PART_MAX]; /* the document of the cluster's provider */
+};
+
+int oidc_new(
+    struct oidc **ret_oidc, const struct node_config *node, struct peer_https https, int stop_fd)
+{
+    struct oidc *o = calloc(1, sizeof *o);
+
+    if (o == NULL || pthread_mutex_init(&o->lock, NULL) != 0) {
+        free(o);
+        return ERR_NOMEM;
+    }
+    if (!attempt_key_draw(monotonic_ms(), &o->key)) {
+        (void)oidc_free(o);
+        return ERR_IO;
+    }
+    o->node = node;
+    o->https = https;
+    o->stop_fd = stop_fd;
+    o->log_limit = (struct log_limit){ .burst = LOG_BURST, .interval_ms = LOG_INTERVAL_MS };
+    *ret_oidc = o;
+    return 0;
+}
+
+struct oidc *oidc_free(struct oidc *o)
+{
+    if (o != NULL) {
+        (void)pthread_mutex_destroy(&o->lock);
+        explicit_bzero(&o->key, sizeof o->key);
+        free(o);
+    }
+    return NULL;
+}
+
+const struct node_config *oidc_node(const struct oidc *o)
+{
+    return o->node;
+}
+
+/* --- which provider --- */
+
+bool oidc_read_shared(const struct oidc *o, struct shared_text *text, struct node_sign_in *ret)
+{
+    return node_sign_in_read_shared(text, o->node, o->https, ret);
+}
+
+bool oidc_share(struct oidc *o, struct bytes document)
+{
+    require(document.n <= sizeof o->shared);
+    (void)pthread_mutex_lock(&o->lock);
+
+    const bool changes =
+        o->node->sign_in.issuer.n == 0 && !bytes_equal(document, bytes_of(o->shared, o->n_shared));
+
+    if (changes) {
+        memcpy(o->shared, document.at, document.n);
+        o->n_shared = document.n;
+        o->n_changes++;
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+    return changes;
+}
+
+bool oidc_use_init(struct oidc_use *ret_use, struct oidc *o)
+{
+    struct shared_text text = { .arena = &ret_use->arena };
+
+    *ret_use = (struct oidc_use){ .oidc = o, .config = o->node->sign_in };
+    arena_init(&ret_use->arena);
+    (void)pthread_mutex_lock(&o->lock);
+    text.document = arena_copy(text.arena, bytes_of(o->shared, o->n_shared));
+    ret_use->n_changes = o->n_changes;
+    (void)pthread_mutex_unlock(&o->lock);
+    return text.document.n > 0 ? oidc_read_shared(o, &text, &ret_use->config)
+                               : ret_use->config.issuer.n > 0;
+}
+
+void oidc_use_deinit(struct oidc_use *use)
+{
+    arena_deinit(&use->arena);
+}
+
+bool oidc_use_is_current(const struct oidc_use *use)
+{
+    (void)pthread_mutex_lock(&use->oidc->lock);
+
+    const bool is_current = use->n_changes == use->oidc->n_changes;
+
+    (void)pthread_mutex_unlock(&use->oidc->lock);
+    return is_current;
+}
+
+/* --- limits --- */
+
+static bool begin_waiting(struct oidc *o, struct ip4 from, struct oidc_error *error)
+{
+    unsigned n_own = 0;
+
+    (void)pthread_mutex_lock(&o->lock);
+    for (unsigned i = 0; i < o->n_waiting; i++) {
+        n_own += ip4_equal(o->waiting[i], from);
+    }
+
+    bool has_room = o->n_waiting < OIDC_WAITING_MAX && n_own < OIDC_WAITING_OF_ADDRESS;
+
+    if (has_room) {
+        o->waiting[o->n_waiting++] = from;
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+    return has_room ||
+           oidc_fail(
+               error,
+               OIDC_UNABLE,
+               "too many sign-ins wait for the provider (%d may, %d per address); try again",
+               OIDC_WAITING_MAX,
+               OIDC_WAITING_OF_ADDRESS);
+}
+
+static void end_waiting(struct oidc *o, struct ip4 from)
+{
+    (void)pthread_mutex_lock(&o->lock);
+    for (unsigned i = 0; i < o->n_waiting; i++) {
+        if (ip4_equal(o->waiting[i], from)) {
+            o->waiting[i] = o->waiting[--o->n_waiting];
+            break;
+        }
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+}
+
+/* Marks @state as used. Returns false if it was. One that the ring has forgotten is still of no use
+ * for a replay, because the provider accepts each code once. */
+static bool use_state(struct oidc *o, const char state[ATTEMPT_SECRET_MAX])
+{
+    bool is_new = true;
+
+    (void)pthread_mutex_lock(&o->lock);
+    for (unsigned i = 0; i < OIDC_USED_MAX; i++) {
+        is_new = is_new && strcmp(o->used[i], state) != 0;
+    }
+    if (is_new) {
+        memcpy(o->used[o->n_used++ % OIDC_USED_MAX], state, ATTEMPT_SECRET_MAX);
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+    return is_new;
+}
+
+static void log_refusal(struct oidc *o, struct ip4 from, const struct oidc_error *error)
+{
+    char address[IP4_TEXT_MAX];
+    char reason[OIDC_ERROR_MAX];
+    unsigned n_suppressed = 0;
+
+    (void)pthread_mutex_lock(&o->lock);
+
+    bool passes = log_limit_pass(&o->log_limit, monotonic_ms(), &n_suppressed);
+
+    (void)pthread_mutex_unlock(&o->lock);
+    if (passes) {
+        log_warning(
+            "sign-in-refused",
+            "from=%s reason=\"%s\" suppressed=%u",
+            ip4_format(from, address),
+            log_reason(bytes_of_text(error->text), reason, sizeof reason),
+            n_suppressed);
+    }
+}
+
+/* --- the way to the provider --- */
+
+char *oidc_start(
+    const struct oidc_use *use,
+    struct ip4 from,
+    char ret_cookie[ATTEMPT_COOKIE_MAX],
+    struct oidc_error *error)
+{
+    struct oidc *o = use->oidc;
+    struct provider p;
+    struct attempt a;
+    char *url = NULL;
+
+    if (!attempt_begin(&o->key, monotonic_ms(), &a)) {
+        (void)oidc_fail(error, OIDC_UNABLE, "this node has no random numbers");
+    } else if (begin_waiting(o, from, error)) {
+        if (provider_open(&p, &use->config, o->stop_fd, error)) {
+            url = provider_authorization_url(&p, &a, error);
+        }
+        provider_close(&p);
+        end_waiting(o, from);
+        memcpy(ret_cookie, a.cookie, sizeof a.cookie);
+    }
+    if (url == NULL) {
+        log_refusal(o, from, error);
+    }
+    return url;
+}
+
+/* --- the way back --- */
+
+/* Checks what the browser has brought, before the provider is asked. */
+static bool check_return(
+    const struct oidc_use *use,
+    const struct oidc_return *back,
+    struct attempt *ret_attempt,
+    struct oidc_error *error)
+{
+    struct oidc *o = use->oidc;
+    const char *state = member_text(back->response, "state");
+    const char *issuer = json_string_value(json_object_get(back->response, "iss"));
+    const char *refusal = member_text(back->response, "error");
+    const char *description = member_text(back->response, "error_description");
+    char shown[OIDC_QUOTE_MAX];
+    char explanation[OIDC_EXPLANATION_MAX];
+
+    if (!attempt_resume(&o->key, back->cookie, state, monotonic_ms(), ret_attempt) ||
+        !use_state(o, ret_attempt->state)) {
+        return oidc_fail(
+            error,
+            OIDC_BAD_ATTEMPT,
+            "this sign-in was used already, is older than five minutes, or did not begin in this "
+            "browser (wrong state); begin again");
+    }
+    if (issuer != NULL && strcmp(issuer, node_text(use->config.issuer)) != 0) { /* RFC 9207 */
+        return oidc_fail(
+            error,
+            OIDC_BAD_ATTEMPT,
+            "the browser came back from another issuer, \"%s\"",
+            oidc_quote(issuer, shown));
+    }
+    if (refusal[0] != '\0') {
+        return oidc_fail(
+            error,
+            OIDC_DENIED,
+            "the provider refused the sign-in: %s%s%s%s",
+            oidc_quote(refusal, shown),
+            description[0] == '\0' ? "" : ": ",
+            printable(bytes_of_text(description), explanation, sizeof explanation),
+            strcmp(refusal, "invalid_scope") == 0 ? "; allow the scope there, or set scopes here"
+                                                  : "");
+    }
+    return member_text(back->response, "code")[0] != '\0' ||
+           oidc_fail(error, OIDC_BAD_ATTEMPT, "the provider sent no code; begin again");
+}
+
+/* Adds the claims of the UserInfo endpoint, if the ID token lacks the name or the groups. */
+static bool complete_claims(
+    struct provider *p, const json_t *tokens, json_t *claims, struct oidc_error *error)
+{
+    if (person_is_complete(p->config, claims) ||
+        json_object_get(p->metadata, "userinfo_endpoint") == NULL) {
+        return true;
+    }
+
+    json_t *info = provider_user_info(p, member_text(tokens, "access_token"), error);
+
+    if (info == NULL) { /* AD FS refuses it to an access token for another resource */
+        return person_has_groups(p->config, claims);
+    }
+
+    /* OpenID Connect Core, 5.3.2 */
+    bool is_same = strcmp(member_text(info, "sub"), member_text(claims, "sub")) == 0;
+
+    if (is_same) {
+        (void)json_object_update_missing(claims, info);
+    }
+    json_decref(info);
+    return is_same ||
+           oidc_fail(error, OIDC_PROVIDER, "the user info is of another subject than the ID token");
+}
+
+/* Returns the claims of the ID token in @tokens, the token endpoint's response; or NULL. */
+static json_t *verified_claims(
+    struct provider *p, const json_t *tokens, const char *nonce, struct oidc_error *error)
+{
+    const char *token = member_text(tokens, "id_token");
+
+    if (token[0] == '\0') {
+        (void)oidc_fail(error, OIDC_PROVIDER, "the provider %s sent no ID token", p->host);
+        return NULL;
+    }
+
+    json_t *keys = provider_keys(p, error);
+    const struct id_token_expected expected = {
+        .keys = keys,
+        .issuer = node_text(p->config->issuer),
+        .client_id = node_text(p->config->client_id),
+        .nonce = nonce,
+        .now_s = (int64_t)time(NULL),
+    };
+    json_t *claims = keys == NULL ? NULL : id_token_verify(token, &expected, error);
+
+    json_decref(keys);
+    return claims;
+}
+
+static bool identify(
+    const struct oidc_use *use,
+    const struct attempt *a,
+    const char *code,
+    struct person *ret_person,
+    struct oidc_error *error)
+{
+    struct oidc *o = use->oidc;
+    struct provider p;
+    json_t *tokens = provider_open(&p, &use->config, o->stop_fd, error)
+                         ? provider_redeem(&p, code, a->verifier, error)
+                         : NULL;
+    json_t *claims = tokens == NULL ? NULL : verified_claims(&p, tokens, a->nonce, error);
+    bool is_known = claims != NULL && complete_claims(&p, tokens, claims, error) &&
+                    person_from_claims(&use->config, p.host, claims, ret_person, error);
+
+    json_decref(claims);
+    json_decref(tokens);
+    provider_close(&p);
+    return is_known;
+}
+
+bool oidc_finish(
+    const struct oidc_use *use,
+    const struct oidc_return *back,
+    struct person *ret_person,
+    struct oidc_error *error)
+{
+    struct oidc *o = use->oidc;
+    struct attempt a;
+    bool is_known = check_return(use, back, &a, error) && begin_waiting(o, back->from, error);
+
+    if (is_known) {
+        is_known = identify(use, &a, member_text(back->response, "code"), ret_person, error);
+        end_waiting(o, back->from);
+    }
+    if (!is_known) {
+        log_refusal(o, back->from, error);
+    }
+    return is_known;
+}

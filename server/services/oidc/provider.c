@@ -1,0 +1,335 @@
+#include "server/services/oidc/provider.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/monotonic.h"
+#include "base/printable.h"
+#include "base/strbuf.h"
+#include "server/config/node_file.h"
+#include "server/config/url.h"
+#include "server/services/json/member.h"
+#include "server/services/outbound/http.h"
+#include "server/services/outbound/secret.h"
+
+enum { FORM_MAX = 16 * 1024, SCOPE_MAX = 2048 };
+
+char *provider_host(const struct node_sign_in *config, char out[PROVIDER_HOST_MAX])
+{
+    struct url u = { .host = bytes_of_text("") };
+
+    (void)url_parse(node_text(config->issuer), &u);
+    (void)snprintf(out, PROVIDER_HOST_MAX, "%.*s", (int)u.host.n, (const char *)u.host.at);
+    return out;
+}
+
+char *provider_return_url(const struct node_sign_in *config, char out[PROVIDER_RETURN_MAX])
+{
+    (void)snprintf(out, PROVIDER_RETURN_MAX, "%s/v1/sign-in/return", node_text(config->url));
+    return out;
+}
+
+/* --- HTTP --- */
+
+/* Keeps the code of an OAuth error. */
+static void keep_refusal(struct provider *p, const json_t *body)
+{
+    const char *code = member_text(body, "error");
+
+    if (strlen(code) < sizeof p->refusal &&
+        code[strspn(code, "abcdefghijklmnopqrstuvwxyz_")] == '\0') {
+        (void)snprintf(p->refusal, sizeof p->refusal, "%s", code);
+    }
+}
+
+/* Checks a response with a 2xx status. Some providers send their errors with that too. */
+static struct outbound_result check_reply(
+    const struct http_call *call, const struct http_reply *reply)
+{
+    if (reply->is_too_long) {
+        return outbound_failure(
+            OUTBOUND_REFUSED, "the response is longer than %d KB", HTTP_REPLY_MAX / 1024);
+    }
+    if (!json_is_object(reply->json)) {
+        return outbound_failure(OUTBOUND_REFUSED, "the response is not a JSON object");
+    }
+    if (member_text(reply->json, "error")[0] != '\0') {
+        return http_call_failure(call, reply, OUTBOUND_REFUSED);
+    }
+    return reply->status == 200
+               ? (struct outbound_result){ .outcome = OUTBOUND_OK }
+               : outbound_failure(OUTBOUND_REFUSED, "HTTP status %ld", reply->status);
+}
+
+/* Returns the JSON object that @call gets, or NULL. @what names it in errors. */
+static json_t *fetch(
+    struct provider *p, const char *what, struct http_call call, struct oidc_error *error)
+{
+    CLEANUP(http_reply_deinit) struct http_reply reply;
+    int64_t left_s = (p->deadline_ms - monotonic_ms() + 999) / 1000;
+
+    call.ca = node_text(p->config->ca);
+    call.header = "Accept: application/json";
+    call.timeout_ms = left_s < 1 ? 1 : (unsigned)left_s * 1000;
+    call.stop_fd = p->stop_fd;
+
+    struct outbound_result result = http_call(&call, &reply);
+
+    result = result.outcome == OUTBOUND_OK ? check_reply(&call, &reply) : result;
+    p->status = reply.status;
+    p->skew_s = reply.date == 0 ? p->skew_s : (int64_t)reply.date - (int64_t)time(NULL);
+    p->refusal[0] = '\0';
+    if (result.outcome == OUTBOUND_OK) {
+        return json_incref(reply.json);
+    }
+    keep_refusal(p, reply.json);
+    if (call.is_form && provider_refused_client(p)) {
+        (void)oidc_fail(
+            error,
+            OIDC_PROVIDER,
+            "the provider %s does not accept this node's client-id and secret: %s",
+            p->host,
+            result.error);
+    } else {
+        (void)oidc_fail(
+            error,
+            OIDC_PROVIDER,
+            "the provider %s did not send %s: %s",
+            p->host,
+            what,
+            result.error);
+    }
+    return NULL;
+}
+
+static void add_parameter(struct strbuf *form, const char *name, const char *value)
+{
+    strbuf_printf(form, "&%s=", name);
+    http_add_encoded(form, value);
+}
+
+/* --- metadata --- */
+
+static bool check_endpoint(const struct provider *p, const char *name, struct oidc_error *error)
+{
+    struct url u;
+
+    return (url_parse(member_text(p->metadata, name), &u) &&
+            bytes_equal(u.scheme, bytes_of_text("https"))) ||
+           oidc_fail(error, OIDC_PROVIDER, "the provider %s has no https URL as %s", p->host, name);
+}
+
+static bool check_metadata(const struct provider *p, struct oidc_error *error)
+{
+    const char *issuer = member_text(p->metadata, "issuer");
+    char shown[OIDC_QUOTE_MAX];
+
+    if (strcmp(issuer, node_text(p->config->issuer)) != 0) {
+        return oidc_fail(
+            error,
+            OIDC_PROVIDER,
+            "the provider calls itself \"%s\"; the configured issuer must be exactly the same",
+            oidc_quote(issuer, shown));
+    }
+    return check_endpoint(p, "authorization_endpoint", error) &&
+           check_endpoint(p, "token_endpoint", error) && check_endpoint(p, "jwks_uri", error) &&
+           (json_object_get(p->metadata, "userinfo_endpoint") == NULL ||
+            check_endpoint(p, "userinfo_endpoint", error));
+}
+
+bool provider_open(
+    struct provider *p, const struct node_sign_in *config, int stop_fd, struct oidc_error *error)
+{
+    const struct bytes issuer = config->issuer;
+    char url[SIGN_IN_TEXT_MAX + 64];
+
+    *p = (struct provider){
+        .config = config,
+        .stop_fd = stop_fd,
+        .deadline_ms = monotonic_ms() + PROVIDER_MS,
+    };
+    (void)provider_host(config, p->host);
+    (void)snprintf(
+        url,
+        sizeof url,
+        "%.*s/.well-known/openid-configuration",
+        (int)issuer.n - (issuer.at[issuer.n - 1] == '/'), /* OpenID Connect Discovery, 4.1 */
+        node_text(issuer));
+    p->metadata = fetch(p, "its configuration", (struct http_call){ .url = url }, error);
+    return p->metadata != NULL && check_metadata(p, error);
+}
+
+void provider_close(struct provider *p)
+{
+    json_decref(p->metadata);
+    p->metadata = NULL;
+}
+
+bool provider_lists(const struct provider *p, const char *name, const char *value, bool otherwise)
+{
+    const json_t *list = json_object_get(p->metadata, name);
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *item = json_string_value(json_array_get(list, i));
+
+        if (item != NULL && strcmp(item, value) == 0) {
+            return true;
+        }
+    }
+    return !json_is_array(list) && otherwise;
+}
+
+/* --- the endpoints --- */
+
+/* Some providers send groups only for the scope `groups`, and others refuse it as unknown. */
+static void write_scope(const struct provider *p, struct strbuf *scope)
+{
+    static const char *const usual[] = { "profile", "email", "groups" };
+    const struct node_name_list *given = &p->config->scopes;
+
+    strbuf_printf(scope, "openid");
+    for (unsigned i = 0; i < given->n; i++) {
+        if (strcmp(given->at[i], "openid") != 0) {
+            strbuf_printf(scope, " %s", given->at[i]);
+        }
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(usual) && given->n == 0; i++) {
+        if (provider_lists(p, "scopes_supported", usual[i], i == 0)) {
+            strbuf_printf(scope, " %s", usual[i]);
+        }
+    }
+}
+
+char *provider_authorization_url(
+    const struct provider *p, const struct attempt *a, struct oidc_error *error)
+{
+    const char *endpoint = member_text(p->metadata, "authorization_endpoint");
+    char text[FORM_MAX];
+    char scope_text[SCOPE_MAX];
+    char return_url[PROVIDER_RETURN_MAX];
+    struct strbuf url = strbuf_of(text, sizeof text);
+    struct strbuf scope = strbuf_of(scope_text, sizeof scope_text);
+
+    write_scope(p, &scope);
+    strbuf_printf(&url, "%s%cresponse_type=code", endpoint, strchr(endpoint, '?') ? '&' : '?');
+    add_parameter(&url, "client_id", node_text(p->config->client_id));
+    add_parameter(&url, "redirect_uri", provider_return_url(p->config, return_url));
+    add_parameter(&url, "scope", scope_text);
+    add_parameter(&url, "state", a->state);
+    add_parameter(&url, "nonce", a->nonce);
+    add_parameter(&url, "code_challenge", a->challenge);
+    add_parameter(&url, "code_challenge_method", "S256");
+
+    char *copy = url.overrun || scope.overrun ? NULL : strdup(text);
+
+    if (copy == NULL) {
+        (void)oidc_fail(error, OIDC_UNABLE, "the URL for the provider is too long");
+    }
+    return copy;
+}
+
+json_t *provider_keys(struct provider *p, struct oidc_error *error)
+{
+    const struct http_call call = { .url = member_text(p->metadata, "jwks_uri") };
+
+    return fetch(p, "its keys", call, error);
+}
+
+/* The secrets of a request for tokens. */
+struct grant {
+    const char *code, *verifier, *client_secret;
+};
+
+/* Posts @form to the token endpoint, with the client's credentials (RFC 6749, 2.3.1). */
+static json_t *post_as_client(
+    struct provider *p, struct strbuf *form, const struct grant *grant, struct oidc_error *error)
+{
+    static const char methods[] = "token_endpoint_auth_methods_supported";
+    char user_text[3 * SIGN_IN_TEXT_MAX + 1];
+    char password_text[3 * SECRET_TEXT_MAX + 1];
+    struct strbuf user = strbuf_of(user_text, sizeof user_text);
+    struct strbuf password = strbuf_of(password_text, sizeof password_text);
+    struct http_call call = {
+        .url = member_text(p->metadata, "token_endpoint"),
+        .body = form->at,
+        .is_form = true,
+        .secrets = { grant->code, grant->verifier, grant->client_secret, password_text },
+    };
+    json_t *body = NULL;
+
+    http_add_encoded(&password, grant->client_secret);
+    if (provider_lists(p, methods, "client_secret_basic", true)) {
+        http_add_encoded(&user, node_text(p->config->client_id));
+        call.user = user_text;
+        call.password = password_text;
+    } else {
+        add_parameter(form, "client_id", node_text(p->config->client_id));
+        add_parameter(form, "client_secret", grant->client_secret);
+    }
+    if (form->overrun) {
+        (void)oidc_fail(error, OIDC_BAD_ATTEMPT, "the provider's code is too long");
+    } else {
+        body = fetch(p, "an ID token", call, error);
+    }
+    explicit_bzero(password_text, sizeof password_text);
+    return body;
+}
+
+bool provider_refused_client(const struct provider *p)
+{
+    return p->status == 401 || strcmp(p->refusal, "invalid_client") == 0 ||
+           strcmp(p->refusal, "unauthorized_client") == 0;
+}
+
+/* Only an OAuth error judges the code. A proxy's error page or a rate limit must not count as a
+ * guess, which would lock the browser's address out of the sign-in by link or token too. */
+static bool has_refused_code(const struct provider *p)
+{
+    return p->status / 100 == 4 && p->status != 429 && p->refusal[0] != '\0';
+}
+
+json_t *provider_redeem(
+    struct provider *p, const char *code, const char *verifier, struct oidc_error *error)
+{
+    char text[FORM_MAX];
+    char return_url[PROVIDER_RETURN_MAX];
+    struct strbuf form = strbuf_of(text, sizeof text);
+    struct secret secret;
+    const char *unreadable = secret_get(p->config->secret, p->config->secret_file, &secret);
+
+    p->status = 0;
+    if (unreadable != NULL) {
+        (void)oidc_fail(error, OIDC_UNABLE, "this node cannot use its secret-file: %s", unreadable);
+        return NULL;
+    }
+    strbuf_printf(&form, "grant_type=authorization_code");
+    add_parameter(&form, "code", code);
+    add_parameter(&form, "redirect_uri", provider_return_url(p->config, return_url));
+    add_parameter(&form, "code_verifier", verifier);
+
+    json_t *body = post_as_client(p, &form, &(struct grant){ code, verifier, secret.text }, error);
+
+    secret_wipe(&secret);
+    explicit_bzero(text, sizeof text);
+    if (body == NULL && !provider_refused_client(p) && has_refused_code(p)) {
+        error->fault = OIDC_BAD_ATTEMPT;
+    }
+    return body;
+}
+
+json_t *provider_user_info(struct provider *p, const char *access_token, struct oidc_error *error)
+{
+    const struct http_call call = {
+        .url = member_text(p->metadata, "userinfo_endpoint"),
+        .token = access_token,
+    };
+
+    /* The token goes into a header, where a line break would begin another one. */
+    if (access_token[0] == '\0' || !is_printable(bytes_of_text(access_token))) {
+        (void)oidc_fail(error, OIDC_PROVIDER, "the provider %s sent no access token", p->host);
+        return NULL;
+    }
+    return fetch(p, "the name and the groups", call, error);
+}

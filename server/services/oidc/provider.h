@@ -1,0 +1,58 @@
+#ifndef OIDC_PROVIDER_H
+#define OIDC_PROVIDER_H
+
+#include <jansson.h>
+
+#include "server/config/node_sign_in.h"
+#include "server/services/oidc/attempt.h"
+#include "server/services/oidc/error.h"
+
+/*
+ * Requests to a provider of OpenID Connect, for one step of one sign-in. They block.
+ *
+ * Nothing is cached between steps. Sign-ins are rare, and so a key counts exactly as long as the
+ * provider publishes it, and a browser is never sent to a provider that is down.
+ */
+enum {
+    PROVIDER_MS = 10 * 1000, /* for all requests of a step together */
+    PROVIDER_HOST_MAX = 256,
+    PROVIDER_RETURN_MAX = SIGN_IN_TEXT_MAX + 32,
+};
+
+struct provider {
+    const struct node_sign_in *config;
+    int stop_fd;         /* aborts a request once it is readable */
+    int64_t deadline_ms; /* monotonic */
+    char host[PROVIDER_HOST_MAX];
+    json_t *metadata; /* of OpenID Connect Discovery, 3; its endpoints are https URLs */
+    int64_t skew_s;   /* its clock minus ours, by the last Date header; 0 without one */
+    long status;      /* HTTP status of the last response; 0: none */
+    char refusal[48]; /* the last response's `error` (RFC 6749, 5.2); empty without one */
+};
+
+/* Write the host name of the issuer, and this node's redirect URI. Return @out. */
+char *provider_host(const struct node_sign_in *config, char out[PROVIDER_HOST_MAX]);
+char *provider_return_url(const struct node_sign_in *config, char out[PROVIDER_RETURN_MAX]);
+
+/* Fetches and checks the provider's metadata. Call provider_close() even if it returns false. */
+bool provider_open(
+    struct provider *p, const struct node_sign_in *config, int stop_fd, struct oidc_error *error);
+void provider_close(struct provider *p);
+
+/* Returns true if the metadata's list @name has @value; @otherwise if there is no such list. */
+bool provider_lists(const struct provider *p, const char *name, const char *value, bool otherwise);
+
+/* Returns the URL at which a browser begins attempt @a, which the caller frees; or NULL. */
+char *provider_authorization_url(
+    const struct provider *p, const struct attempt *a, struct oidc_error *error);
+
+/* These return the provider's response as a new object, or NULL with @error. */
+json_t *provider_keys(struct provider *p, struct oidc_error *error);
+json_t *provider_redeem(
+    struct provider *p, const char *code, const char *verifier, struct oidc_error *error);
+json_t *provider_user_info(struct provider *p, const char *access_token, struct oidc_error *error);
+
+/* After a failed provider_redeem(): returns true if the client ID or the secret was at fault. */
+bool provider_refused_client(const struct provider *p);
+
+#endif
