@@ -1,7 +1,7 @@
 # A server (docs/guides/CONTAINERS.md). ./leasehold stays empty, unless you write node.yaml yourself.
 services:
   leasehold:
-    image: leasehold:0.7.0
+    image: leasehold:0.8.0
     network_mode: host # clients broadcast, and the node has the host's addresses
     environment: # as given to `up`, unless you write NAME=VALUE here
       - LEASEHOLD_JOIN
