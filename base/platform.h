@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* What the kernel and the container of this process allow (docs/PLATFORMS.md). */
+/* What the kernel and the container of this process allow (docs/guides/INSTALL.md). */
 
 /* Returns why no node can run on this kernel, or NULL. It tries the call instead of comparing
  * versions, because vendors backport calls, and sandboxes forbid them. */

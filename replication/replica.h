@@ -435,7 +435,7 @@ void replica_end_removed(struct replica *r) __attribute__((__noreturn__));
 /*
  * Returns whether this node has applied all that the leader had committed when it (re)joined. False
  * again while a snapshot is being installed, while this node is stalled, or when there has been no
- * leader for longer than a leader change takes (rule 72 of docs/internals/RFC.md). Also false while
+ * leader for longer than a leader change takes (rule 72 of tests/RFC.md). Also false while
  * it asks the missing members whether a recovery has replaced the cluster (contact.c).
  */
 bool replica_is_caught_up(const struct replica *r);

@@ -1,4 +1,4 @@
-# A witness (docs/guides/CONTAINERS.md). ./leasehold stays empty, unless you write node.yaml yourself.
+# A witness (docs/guides/INSTALL.md). ./leasehold stays empty, unless you write node.yaml yourself.
 services:
   leasehold:
     image: leasehold:0.8.0

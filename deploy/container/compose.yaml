@@ -1,4 +1,4 @@
-# A server (docs/guides/CONTAINERS.md). ./leasehold stays empty, unless you write node.yaml yourself.
+# A server (docs/guides/INSTALL.md). ./leasehold stays empty, unless you write node.yaml yourself.
 services:
   leasehold:
     image: leasehold:0.8.0

@@ -1,4 +1,4 @@
-"""Hosts that run the image as docs/guides/CONTAINERS.md says, without an engine.
+"""Hosts that run the image as docs/guides/INSTALL.md says, without an engine.
 
 A shell runs the blocks of the page, with a `docker` that only notes its calls. Host then does for each what an engine would:
 docker-compose reads the Compose file, and crun runs the service. A call or a key that is unknown here fails the test.

@@ -20,7 +20,7 @@ from usual import UsualLab
 
 DIST = pathlib.Path(ROOT, "build", "dist")
 PACKAGE, IMAGE = DIST / f"leasehold_{VERSION}_amd64.deb", DIST / f"leasehold-{VERSION}-amd64.tar"
-README, GUIDE = Page("../README.md"), Page("guides/CONTAINERS.md")
+README, GUIDE = Page("../README.md"), Page("guides/INSTALL.md")
 WITH_REAL_CLIENTS = (
     "test_clients.py",
     "test_clients6.py",

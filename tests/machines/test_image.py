@@ -18,7 +18,7 @@ from lab import LAN, PATIENCE_S, Lab, run, wait_for
 from office import Page
 
 OWN = {"x86_64": "amd64", "aarch64": "arm64"}[os.uname().machine]
-GUIDE = "guides/CONTAINERS.md"
+GUIDE = "guides/INSTALL.md"
 UPGRADE = ".tar\ndocker compose up"
 
 

@@ -875,7 +875,7 @@ add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1 brand-new=8
 add address=10.7.0.5 address-lists=guests client-id=1:2:3:4 mac-address=02:00:00:00:00:01 queue-type=default rate-limit=5M/5M server=lan
 add address=10.7.0.6 disabled=yes mac-address=02:00:00:00:00:02 rate-limit=5M/5M server=lan
 --- told
-8 left out: lease-script=:log info $leaseActIP of a server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (HOOKS.md)
+8 left out: lease-script=:log info $leaseActIP of a server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (MONITORING.md)
 8 left out: parent-queue=guests of a server: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 8 left out: brand-new=7 of a server
 11 left out: brand-new=8 of a network
@@ -994,7 +994,7 @@ add address=2001:db8:b000:5::/64 duid=0x00030001020000000001 iaid=1 server=all
 13 left out: from-pool=b: the router took a prefix of this pool for itself, and here a client may get that; give the interface a fixed prefix outside the pool
 17 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
-16 left out: binding-script=:log info x of a DHCPv6 server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (HOOKS.md)
+16 left out: binding-script=:log info x of a DHCPv6 server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (MONITORING.md)
 15 changed: the network server1-ipv6 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map ether3=NAME does that
 16 changed: the network server2 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map server2=NAME does that
 17 changed: the network server3 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map server3=NAME does that
@@ -1060,7 +1060,7 @@ add address=2001:db8:1::/64 duid=0x00030001020000000001 iaid=1 server=old
 8 changed: the IPv6 pool provider is taken for a /56: if /ipv6 pool print shows another length, add it to the DHCPv6 client in the file, as in prefix-hint=::/48, and import again
 8 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
-2 left out: the value of the prefix provider, a /56: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
+2 left out: the value of the prefix provider, a /56: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
 --- made
 prefixes:
 - {name: provider, length: 56}
@@ -1087,7 +1087,7 @@ add address=2001:db8:7:8010::/60 duid=0x00030001020000000001 iaid=1 server=lan
 6 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 8 changed: the binding of 2001:db8:7:8010::/60 stays fixed: if it lies in the provider's prefix, write it with the name of that prefix, or the nodes refuse the provider's prefix
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
-2 left out: the value of the prefix my-isp, a /48: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
+2 left out: the value of the prefix my-isp, a /48: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
 --- made
 prefixes:
 - {name: my-isp, length: 48}
@@ -1124,7 +1124,7 @@ add address-pool=missing interface=ether4 name=none prefix-pool=loop
 9 problem: the IPv6 pool loop: its prefix does not fit into its from-pool; nobody gets it
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
 13 left out: the network none: no subnet of the file is in it, so nobody is served there; add its subnet and import again
-2 left out: the value of the prefix isp, a /56: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
+2 left out: the value of the prefix isp, a /56: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
 --- made
 prefixes:
 - {name: isp, length: 56}
@@ -1169,7 +1169,7 @@ add disabled=yes interface=unused name=unused prefix-pool=isp
 8 changed: the network home shared its pool of prefixes with others: it has isp:8::/62 here, and leases outside that cannot be imported
 9 changed: the network lab shared its pool of prefixes with others: it has isp:c::/62 here, and leases outside that cannot be imported
 2 changed: the pool of prefixes isp:c::/62 has a subnet in it: nobody gets the prefix with that, and the others are several pools here
-2 left out: the value of the prefix isp, a /60: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
+2 left out: the value of the prefix isp, a /60: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
 --- made
 prefixes:
 - {name: isp, length: 60}
@@ -1206,8 +1206,8 @@ add address-pool=hosts interface=bridge name=lan prefix-pool=wide
 9 changed: the IPv6 pool wide is taken for a /48: if /ipv6 pool print shows another length, add it to the DHCPv6 client in the file, as in prefix-hint=::/48, and import again
 9 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
-5 left out: the value of the prefix hosts, a /64: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
-3 left out: the value of the prefix wide, a /48: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
+5 left out: the value of the prefix hosts, a /64: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
+3 left out: the value of the prefix wide, a /48: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
 --- made
 prefixes:
 - {name: hosts, length: 64}

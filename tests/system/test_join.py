@@ -50,7 +50,7 @@ def test_five_commands_make_two_servers_and_a_witness(office):
         first.sh("leasehold setup router.rsc --password-file password --notify http://127.0.0.1:8080/alerts")
         lines = [first.sh(Page("guides/OPERATIONS.md").block("leasehold node invite"))]
         assert "as node 2, a server" in second.sh(lines[0])
-        page = Page("guides/WITNESS.md")
+        page = Page("guides/FAILOVER.md")
         lines.append(second.sh(page.block("leasehold node invite")))
         page.all_used()
         assert "as node 3, a witness" in witness.sh(lines[1])

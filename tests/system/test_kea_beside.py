@@ -1,6 +1,6 @@
 """Kea's control API beside the real Kea: the same configuration, the same clients, the same commands through kea-shell.
 
-The answers are equal in their results, members, types and values, but for what DIFFERENCES lists. docs/KEA-API.md lists the same.
+The answers are equal in their results, members, types and values, but for what DIFFERENCES lists. docs/API.md lists the same.
 """
 import contextlib
 import glob
@@ -244,7 +244,7 @@ def test_the_same_commands_get_the_same_answers(both):
                 examples.setdefault((kind, *difference), (command, arguments, theirs, ours))
     assert other_results == OTHER_RESULTS
     assert found == DIFFERENCES, "\n".join(f"{each}: {examples.get(each)}" for each in sorted(found ^ DIFFERENCES))
-    with open(os.path.join(ROOT, "docs", "KEA-API.md")) as f:
+    with open(os.path.join(ROOT, "docs", "API.md")) as f:
         listed = f.read().split("## Differences from Kea")[1]
     for _, name, *_ in [*DIFFERENCES, *OTHER_RESULTS]:
         assert f"`{name}`" in listed, name

@@ -67,12 +67,12 @@ def test_commands_for_the_other_kind_of_node_point_to_tokens(office):
 def test_the_commands_for_tsig_keys(office):
     node = office.machines[3]
     node.write("dns.keys", 'key "leasehold" { algorithm hmac-sha512; secret "YQ=="; };')
-    assert "hmac-sha512" in node.sh(Page("SECRETS.md").block("names key add"))
+    assert "hmac-sha512" in node.sh(Page("guides/SECURITY.md").block("names key add"))
     assert json.loads(node.sh("leasehold names key list --json")) == []
 
 
 def test_the_hook_of_the_manual_is_called_also_with_the_leader_down(office):
-    page, pem = Page("HOOKS.md"), f"{office.folder}/ops.pem"
+    page, pem = Page("guides/MONITORING.md"), f"{office.folder}/ops.pem"
     tls = make_tls(["ops.example.net"], pem, f"{office.folder}/ops.key")
     with contextlib.ExitStack() as stack:
         webs = [stack.enter_context(contextlib.closing(WebServer(m.namespace, 443, tls))) for m in office.machines.values()]
@@ -80,7 +80,7 @@ def test_the_hook_of_the_manual_is_called_also_with_the_leader_down(office):
             node.write("/etc/hosts", "127.0.0.1 localhost ops.example.net\n")
             node.sh(f"cat {pem} >/etc/ssl/certs/ca-certificates.crt; mount -t tmpfs -o mode=755 none /usr/local/sbin")
             node.write("/usr/local/sbin/on-lease", PROGRAM)
-            typed = Page("SECRETS.md").block("install -m 0640").replace("ntfy.token", "hook.token")
+            typed = Page("guides/SECURITY.md").block("install -m 0640").replace("ntfy.token", "hook.token")
             subprocess.run(node.words(typed), input="sesame\n", text=True, check=True)
             node.write(NODE_YAML, page.block("hook:"), ">>")
             node.sh("chmod 755 /usr/local/sbin/on-lease\n" + page.block("systemctl restart"))

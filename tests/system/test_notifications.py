@@ -20,7 +20,7 @@ def one_node_is_killed():
         assert RawClient(c.lab, c.lab.add_client("desk", None)).obtain()
         c.nodes[1].kill()
         message = c.expect("Node 1 is unreachable", 180)
-        example = Page("guides/NOTIFICATIONS.md").block("office: Node 1 is unreachable")
+        example = Page("guides/MONITORING.md").block("office: Node 1 is unreachable")
         assert re.sub(r"since .*", "since 03:12 CET.", message.text).replace("10.77.0.1", "attic") in example, message.text
         assert len(message.text.splitlines()) == 3
         assert (message.node, message.link) == (2, c.nodes[2].url)

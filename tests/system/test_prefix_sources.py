@@ -1,4 +1,4 @@
-"""How people give a named prefix its value: the command, the token and recipes of PREFIXES.md, init and the dashboard."""
+"""How people give a named prefix its value: the command, the token and recipes of IPV6.md, init and the dashboard."""
 import json
 import os
 import pty
@@ -77,7 +77,7 @@ def test_the_token_sets_a_prefix_and_may_do_nothing_else(lab):
 
 def recipe(client, heading, name):
     """Writes the first script below the heading, with the lab's paths. Nothing listens at the first node's address."""
-    with open(os.path.join(ROOT, "docs/PREFIXES.md")) as f:
+    with open(os.path.join(ROOT, "docs/guides/IPV6.md")) as f:
         text = re.search(rf"# {heading}\n.*?```sh\n(.*?)```", f.read(), re.S)[1]
     text = text.replace("/etc/leasehold", client.folder).replace("192.168.1.2 192.168.1.3 192.168.1.4", f"127.0.0.1 {LAN}.1")
     path = client.write(name, text.replace("lan0", "down0").replace("/var/run", client.folder))

@@ -1,4 +1,4 @@
-"""The receivers of notifications: the recipes of NOTIFICATIONS.md as printed, failing servers, secrets, init and the dashboard.
+"""The receivers of notifications: the recipes of MONITORING.md as printed, failing servers, secrets, init and the dashboard.
 
 The host has no route out of its namespace. Its /etc/hosts maps the names of the recipes to servers on its loopback.
 """
@@ -36,7 +36,7 @@ INIT = "leasehold init --subnet 10.9.0.0/24 --pool 10.9.0.9 --router none --dns 
 
 @pytest.fixture(scope="module")
 def page():
-    return Page("guides/NOTIFICATIONS.md")
+    return Page("guides/MONITORING.md")
 
 
 @pytest.fixture(scope="module")
@@ -64,7 +64,7 @@ def site(office, page):
         assert posted(servers["web"], "ntfy.example.net", "/")[0]["topic"] == "dhcp"
         base = host.sh(f"cat {NODE_YAML}")
         for name, content in FILES.items():
-            typed = Page("SECRETS.md").block("install -m 0640").replace("ntfy.token", name)
+            typed = Page("guides/SECURITY.md").block("install -m 0640").replace("ntfy.token", name)
             subprocess.run(host.words(typed), input=f"{content}\n", text=True, check=True)
         yield types.SimpleNamespace(host=host, base=base, page=page, **servers)
         assert SECRET not in host.log()
@@ -75,7 +75,7 @@ def use(site, notify):
     for receiver in json.loads(site.host.sh("leasehold notify list --json")):
         site.host.sh(f"leasehold notify remove {receiver['name']}")
     site.host.write(NODE_YAML, site.base + notify)
-    site.host.sh(Page("SECRETS.md").block("leasehold notify test").replace("leasehold notify test", ""))
+    site.host.sh(Page("guides/SECURITY.md").block("leasehold notify test").replace("leasehold notify test", ""))
     assert wait_for(lambda: site.host.status().get("majority") and site.host.status().get("caught_up"))
     for web in (site.web, site.plain_web):
         web.requests.clear()
@@ -142,7 +142,7 @@ def test_slack_and_discord(site):
 
 
 def test_a_receiver_of_node_yaml_is_notified_beside_those_of_the_cluster(site):
-    use(site, textwrap.dedent(Page("SECRETS.md").block("- ntfy:")))
+    use(site, textwrap.dedent(Page("guides/SECURITY.md").block("- ntfy:")))
     site.host.sh(site.page.block("leasehold notify add"))
     assert sorted(site.host.sh("leasehold notify test").splitlines()) == ["ntfy ntfy.example.net: sent", "phone: sent"]
     assert {r.headers["Authorization"] for r in site.web.requests} == {None, f"Bearer {SECRET}"}
@@ -150,7 +150,7 @@ def test_a_receiver_of_node_yaml_is_notified_beside_those_of_the_cluster(site):
 
 def test_a_webhook(site):
     try_recipe(site, "webhook=", "tickets")
-    assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(Page("HOOKS.md").block('"severity"')),
+    assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(Page("guides/MONITORING.md").block('"severity"')),
                                                               f"Bearer {SECRET}")
 
 

@@ -1,4 +1,4 @@
-"""The rules of DHCPv6 in docs/internals/RFC.md that need a change of the settings, or nodes that fail.
+"""The rules of DHCPv6 in tests/RFC.md that need a change of the settings, or nodes that fail.
 
 Node 1 answers everybody while it runs. The tests follow each other.
 """

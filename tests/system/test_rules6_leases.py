@@ -1,4 +1,4 @@
-"""Rules 119 to 144 of docs/internals/RFC.md as a client sees them, from three nodes that are all equal."""
+"""Rules 119 to 144 of tests/RFC.md as a client sees them, from three nodes that are all equal."""
 import struct
 
 import pytest

@@ -1,4 +1,4 @@
-"""Rules 101 to 118 of docs/internals/RFC.md as a client sees them, from three nodes that are all equal."""
+"""Rules 101 to 118 of tests/RFC.md as a client sees them, from three nodes that are all equal."""
 import os
 import re
 

@@ -1,4 +1,4 @@
-"""Rules 138 and 147 to 156 of docs/internals/RFC.md as relays and routers see them, from three nodes that are all equal."""
+"""Rules 138 and 147 to 156 of tests/RFC.md as relays and routers see them, from three nodes that are all equal."""
 import struct
 
 import pytest

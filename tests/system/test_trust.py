@@ -79,7 +79,7 @@ def test_prometheus_scrapes_every_node(office):
 
 
 def test_a_router_reports_its_prefix_to_the_first_node_that_answers(office):
-    page, first, router = Page("PREFIXES.md"), office.first, office.desk
+    page, first, router = Page("guides/IPV6.md"), office.first, office.desk
     first.edits("prefixes: [{name: isp, length: 56}]\n" + first.sh("leasehold settings show"))
     first.sh("leasehold settings edit")
     first.sh(page.block("leasehold prefix set") + page.block("--role prefix"))
@@ -89,7 +89,7 @@ def test_a_router_reports_its_prefix_to_the_first_node_that_answers(office):
 
 
 def test_a_client_of_keas_api_has_one_url(office):
-    page, nodes = Page("KEA-API.md"), (office.first, office.second)
+    page, nodes = Page("API.md"), (office.first, office.second)
     settings = office.first.sh("leasehold settings show")
     office.first.edits(settings.replace("name: lan\n", f"name: lan\n  service-address: {SERVICE}\n"))
     office.first.sh("leasehold settings edit")

@@ -338,7 +338,7 @@ static struct intake *new_intake(struct udp *u)
 /*
  * Returns the source address of a reply: the request's destination, as relays and stateful
  * firewalls expect. After a broadcast it is the server identifier if that is ours, else the link's
- * address (rule 28 of docs/internals/RFC.md).
+ * address (rule 28 of tests/RFC.md).
  */
 static struct ip4 source_of(
     const struct udp *u, const struct arrival *arrival, const struct route *route)

@@ -475,7 +475,7 @@ void dhcpd_note_block(
                 in->plan,
                 PLAN_LEFT_OUT,
                 s->line,
-                "on %s: its statements do not run here; let a hook do their work (HOOKS.md)",
+                "on %s: its statements do not run here; let a hook do their work (MONITORING.md)",
                 dhcpd_word(s, 1));
         }
         return;

@@ -265,7 +265,7 @@ void plan_finalize_named(struct plan *p)
                 PLAN_LEFT_OUT,
                 s->line,
                 "the value of the prefix %s, a /%s: nobody gets a lease in it until you add from "
-                "and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)",
+                "and router under prefixes, or the router calls leasehold prefix set (IPV6.md)",
                 s->name,
                 s->length);
         }

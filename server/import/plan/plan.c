@@ -191,7 +191,7 @@ const char plan_lost_names[] =
     "the old server put the names of clients into DNS: write names with their zone "
     "(NAMES.md)";
 const char plan_lost_script[] = "the old server ran this script for each lease, and Leasehold does "
-                                "not: let a hook do its work (HOOKS.md)";
+                                "not: let a hook do its work (MONITORING.md)";
 const char plan_lost_leasequery[] = "no relay may query here until leasequery names the relays";
 
 enum { QUOTED_MAX = 80 }; /* characters of the file quoted in a note */

@@ -153,7 +153,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Tries the kernel, the sockets, and the file system of DIRECTORY "
                 "(" CTL_DATA_DIR "). It needs no node and no settings, sends no packet, and "
                 "removes the files that it writes. Run it as root. The exit code is 1 if a check "
-                "fails. PLATFORMS.md in /usr/share/doc/leasehold explains the results.",
+                "fails. INSTALL.md in /usr/share/doc/leasehold explains the results.",
         .options = OPTIONS(OPT(JSON)),
         .run = ctl_platform_check,
     },

@@ -5,7 +5,7 @@
 #include "server/manage/admin/status/pool_rows.h"
 
 /*
- * The thread that sends notifications and the heartbeat (docs/guides/NOTIFICATIONS.md).
+ * The thread that sends notifications and the heartbeat (docs/guides/MONITORING.md).
  *
  * Each second it makes one call to the loop thread, as the API does. The call reads the status and
  * the peers' marks, and leaves this node's marks and the results of deliveries on the board

@@ -20,7 +20,7 @@ char *format_telegram(const struct notification *n, const char *chat);
  * limit. */
 char *format_slack(const struct notification *n, size_t text_max);
 
-/* Our own JSON; docs/HOOKS.md describes it. */
+/* Our own JSON; docs/guides/MONITORING.md describes it. */
 char *format_webhook(const struct notification *n);
 
 struct mail_headers {
