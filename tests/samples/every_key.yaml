@@ -51,6 +51,8 @@ classes:
             {option6: {option-17: {present: yes}}}]
     options6: {boot-file-url: "http://[2001:db8:77::5]/x.efi"}
   - {name: unwanted, match: {hw-address-prefix: "02:bb"}, block: yes}
+  - {name: not-here, match: {network: floor, hw-address-prefix: "02:bc"}, block: yes, comment: "lost in May"}
+reservations: [{hw-address: "02:00:00:00:00:98", hostname: roamer, classes: [odd]}]
 networks:
   - name: lan
     delay-threshold: [{node: 1, value: none}, {node: 2, value: 10s}, {node: 3, value: 20s}]

@@ -79,6 +79,8 @@ def clients_come(lab):
     bound(10, client_id=b"\xff\0\0\0\1\0\3\0\1" + bytes(6))
     bound(11, *PHONE)
     bound(12, AGENT)
+    bound(19, (82, b"\1\6port-8\2\4sw-1"))
+    bound(19, (82, b"\1\6port-6\2\4sw-1"))  # has moved to another port
     bound(13, (51, b"\xff\xff\xff\xff"))
     bound(14).rebind()
     released, declined = bound(15, *PHONE, AGENT, client_id=b"\1released"), bound(16)
@@ -113,6 +115,15 @@ def clients_of_ipv6_come(lab):
         phone.link_local = "2001:db8:10::abcd"  # a host registers from the address itself
         assert phone.ask(ADDR_REG_INFORM, (IA_ADDRESS, packed(phone.link_local) + struct.pack("!II", 86400, 86400)))
         assert wait_for(lambda: all(node.sql("select 1 from registrations") for node in lab.nodes.values()))
+
+
+def a_node_crashes(lab):
+    """The history cannot know what it gave without quorum meanwhile."""
+    node = lab.nodes[3]
+    node.kill()
+    node.start()
+    lab.wait_until_serving()
+    assert wait_for(lambda: all(node.sql("select 1 from history_gap") for node in lab.nodes.values()))
 
 
 def clocks_are_set(lab):
@@ -166,6 +177,7 @@ def main(leasehold, folder):
         lab.start(settings(), "hook: {program: /bin/true}\n")
         operators_come(lab, clients_come(lab))
         clients_of_ipv6_come(lab)
+        a_node_crashes(lab)
         clocks_are_set(lab)
         for node in lab.nodes.values():
             assert node.stop() == 0, node.log_text()[-2000:]
