@@ -105,17 +105,18 @@ def fail(lab, text):
     raise SystemExit(f"{text}\n{logs}")
 
 
-def one_round(lab, serial):
-    """Returns the exit status of the command."""
+def one_round(lab, serial, kills=True):
+    """Returns the exit status of the command, and whether its change is in force."""
     change = Change(lab, serial)
     leader = wait_for(lambda: leader_of(lab), 20) or fail(lab, "no leader")
     maker = random.choice(list(lab.nodes.values()))
-    killer = threading.Timer(random.uniform(0, 0.12), leader.kill)
+    killer = threading.Timer(random.uniform(0, 0.12), leader.kill if kills else lambda: None)
     killer.start()
     done = subprocess.run([lab.leasehold, *change.words, "--socket", maker.socket],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True)
     killer.join()
-    leader.start()
+    if kills:
+        leader.start()
     for node in lab.nodes.values():
         if not wait_for(node.is_ready, 30):
             fail(lab, f"node {node.number} is not ready")
