@@ -12,7 +12,7 @@ lint_test(alerts)
 lint_test(rfc)
 lint_test(metrics TIMEOUT 300)
 lint_test(package)
-lint_test(packages)
+lint_test(packages LONG) # it looks for the commands of the long run, too
 lint_test(lint LONG TIMEOUT 900)
 lint_test(manual TIMEOUT 300)
 lint_test(settings)

@@ -6,7 +6,7 @@ import pytest
 from conftest import LEASEHOLD
 from first_start import ROUTERS, Visitor, uploads
 from guest import SLOW_S, SmallRouter, eventually
-from lab import Lab, client_words
+from lab import DHCRELAY, Lab, client_words
 from receiver_servers import WebServer
 
 GUEST_NETWORK = """\
@@ -28,7 +28,7 @@ def add_gateway(lab):
     lab.plug(gateway, "lan0", "lan", "192.168.1.1/24")
     lab.plug(gateway, "vlan20", "guest", "192.168.20.1/24")
     lab.run_in(gateway, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
-    lab.spawn(gateway, "dhcrelay", "-d", "-4", "--no-pid", "-id", "vlan20", "-iu", "lan0", "192.168.1.2", "192.168.1.3")
+    lab.spawn(gateway, DHCRELAY, "-d", "-4", "--no-pid", "-id", "vlan20", "-iu", "lan0", "192.168.1.2", "192.168.1.3")
     return gateway
 
 

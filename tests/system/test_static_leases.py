@@ -9,7 +9,7 @@ import re
 from browser import Keys
 from conftest import LEASEHOLD
 from joining import assert_cluster, status
-from lab import PATIENCE_S, wait_for
+from lab import DHCRELAY, PATIENCE_S, wait_for
 from office import Office
 from person import Owner
 from rawclient import RawClient
@@ -57,7 +57,7 @@ class Site:
             self.relay.wait()
         self.lab.ip(self.router, "-4", "address", "flush", "dev", "staff0")
         self.lab.ip(self.router, "address", "add", address, "dev", "staff0")
-        self.relay = self.lab.spawn(self.router, "dhcrelay", "-d", "-4", "--no-pid", "-id", "staff0", "-iu", "lan0",
+        self.relay = self.lab.spawn(self.router, DHCRELAY, "-d", "-4", "--no-pid", "-id", "staff0", "-iu", "lan0",
                                     "192.168.1.2", "192.168.1.3")
 
     def plug_in(self, mac):
