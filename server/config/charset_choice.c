@@ -8,6 +8,12 @@
 #include "base/utf8.h"
 #include "server/config/read_file.h"
 
+/*
+ * Chooses the encoding of an imported file. UTF-8 and UTF-16 are recognised with or without a
+ * byte-order mark. Other text counts as windows-1251 if its words without Latin letters outweigh
+ * those with accents, and as windows-1252 otherwise.
+ */
+
 enum { OTHERS_NAMED = 4 };
 
 /* The static program must know each of these; see cmake/code-pages. */

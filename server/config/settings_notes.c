@@ -18,6 +18,35 @@
 #include "server/dhcp/policy/v4/choose.h"
 #include "storage/settings/problem_list.h"
 
+/*
+ * The notes that `settings check`, `settings apply`, the dashboard and the set-up show:
+ * - options that do not fit into a reply of 576 bytes, the most that some clients accept
+ * - a subnet with a pool whose clients get no gateway or no DNS server; `routers: {send: no}` says
+ *   that this is intended
+ * - a gateway outside its clients' subnet
+ * - an option that reaches no client, because each network or subnet has its own value
+ * - a pool that contains the address of a router or server, which will not be assigned
+ * - a reservation by `client-id` in a network with `match-client-id: no`
+ * - a class that refers to an unknown network
+ * - `classless-static-routes` without a default route, because clients that accept this option
+ *   ignore `routers`
+ * - a suspicious value, of which `reservation add` and `block add` warn too
+ *
+ * These values are suspicious:
+ * - `remote-id: 02:00:00:00:0a:03` is a string of 17 characters. To keep the string without a note,
+ *   write its ASCII codes after `0x`.
+ * - `relay-id: 00030001020000000a03` in a file is a string, because a DUID needs colons or `0x`
+ *   there.
+ * - `duid: 00:00:ab:11:...`, as in systemd's `DUIDRawData`, lacks its type, `00:02`.
+ * - `client-id: 02:00:00:00:0a:03` lacks the hardware type, `01`.
+ * - `192.168.77.o6` as a record or a server is a name.
+ * - `nas.` as the value of a record is a top-level domain.
+ *
+ * Ambiguous values get no note, but are refused: `192.168.1.010`, `192.168.1.10/24` (the address or
+ * its subnet?), `fe80::1%eth0`, or `00:5` as a MAC address prefix. Spaces around a value are
+ * ignored, no-break spaces too, except in circuit, remote, interface and subscriber IDs.
+ */
+
 enum { NAMES_MAX = 140, DATAGRAM_MAX = 600 };
 
 const char settings_note_unmatched[] =

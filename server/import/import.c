@@ -12,6 +12,38 @@
 #include "server/import/plan/named.h"
 #include "server/import/plan/options.h"
 
+/*
+ * The formats that can be imported. docs/IMPORT.md says what is not converted, and the head of each
+ * importer says how its directives are mapped. These rules apply to all formats:
+ * - Defaults, such as lease times, authority and DNS servers, are written out. Values that only the
+ *   old host knows, such as its address, are reported.
+ * - Conditions become classes, and denied clients a class with `block: yes`.
+ * - Options keep their bytes; custom ones become `option-definitions` or `option-N`.
+ * - Hosts become reservations, with their descriptive name as `comment`, and their lease time as a
+ *   class like `lease-1h`. If a client has two host entries, the one that the old server did not
+ *   use is reported. One without an address becomes a global reservation. A host that is matched by
+ *   client ID under `match-client-id: no` becomes a class with a pool of one address.
+ * - Other users of a pool take addresses from it without DHCP. They are the router itself; PPP,
+ *   IPsec, WireGuard peers, containers and hotspots in RouterOS; and L2TP and bridged OpenVPN
+ *   servers in pfSense and OPNsense. Their addresses are taken out of the pool, so `lease import`
+ *   needs `--partial` if a client has one. If a user shares more than half of a range, the range
+ *   stays, because its DHCP clients would go without addresses.
+ * - Dynamic BOOTP keeps its pools.
+ * - The settings get `without-quorum: serve` unless the cluster's feature level is below 6. They
+ *   keep `pair-serves-alone` if the cluster has it, and on a pair without it they get `headroom:
+ *   16h`.
+ *
+ * In DHCPv6, the import converts subnets, pools, prefix pools (from Kea with an excluded /64),
+ * lifetimes, timers, `rapid-commit`, `preference`, options with definitions and vendor spaces, and
+ * Kea's `relay` and `interface-id`. A range of prefixes may become several pools. Reservations
+ * match by DUID or MAC address, from dhcpd also by interface, remote or subscriber ID. Tests of
+ * options, vendors and relays become classes; one that blocks or sets a lease time is restricted to
+ * its `family`. If a subnet contains delegation pools, each /64 with client addresses becomes a
+ * subnet, and the whole prefix goes into `links`. Delegated prefixes cannot contain a subnet. A
+ * host with a reserved address gets a second one if another subnet of its network has a pool, and
+ * each such host is reported.
+ */
+
 const struct import_format import_formats[] = {
 #define X(name, text, read, takes, find_include) { #name, text, read, takes, find_include },
     IMPORT_FORMATS(X)

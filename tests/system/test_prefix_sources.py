@@ -75,10 +75,10 @@ def test_the_token_sets_a_prefix_and_may_do_nothing_else(lab):
     assert lab.node.sql("select role from tokens") == [("prefix",)]
 
 
-def recipe(client, heading, name):
-    """Writes the first script below the heading, with the lab's paths. Nothing listens at the first node's address."""
-    with open(os.path.join(ROOT, "docs/guides/IPV6.md")) as f:
-        text = re.search(rf"# {heading}\n.*?```sh\n(.*?)```", f.read(), re.S)[1]
+def recipe(client, example, name):
+    """Writes an example file with the lab's paths. Nothing listens at the first node's address."""
+    with open(os.path.join(ROOT, "deploy/examples", example)) as f:
+        text = f.read()
     text = text.replace("/etc/leasehold", client.folder).replace("192.168.1.2 192.168.1.3 192.168.1.4", f"127.0.0.1 {LAN}.1")
     path = client.write(name, text.replace("lan0", "down0").replace("/var/run", client.folder))
     os.chmod(path, 0o755)
@@ -87,7 +87,7 @@ def recipe(client, heading, name):
 
 class HookedDhcpcd(Dhcpcd6):
     def command(self):
-        hooks = os.path.dirname(recipe(self, "dhcpcd", "hooks/50-leasehold"))
+        hooks = os.path.dirname(recipe(self, "prefix-dhcpcd.sh", "hooks/50-leasehold"))
         return f"mount --bind {hooks} /usr/lib/dhcpcd/dhcpcd-hooks && " + super().command().replace("-c /bin/true", "")
 
 
@@ -99,8 +99,8 @@ def test_the_recipe_reports_what_the_provider_delegates(lab, kind, number):
         lab.plug(router.namespace, "lan0", "lan", f"{LAN}.25{number}/24")
         router.write("leasehold.pem", lab.node.ctl("trust"))
         router.write("prefix-token", lab.token + "\n")
-        script = recipe(router, "From a script", "set-prefix")
-        cron = recipe(router, "systemd-networkd", "cron")
+        script = recipe(router, "set-prefix", "set-prefix")
+        cron = recipe(router, "prefix-networkd.sh", "cron")
 
         def value():
             if kind is Networkd6:

@@ -83,7 +83,8 @@ def test_a_router_reports_its_prefix_to_the_first_node_that_answers(office):
     first.edits("prefixes: [{name: isp, length: 56}]\n" + first.sh("leasehold settings show"))
     first.sh("leasehold settings edit")
     first.sh(page.block("leasehold prefix set") + page.block("--role prefix"))
-    router.write("/etc/leasehold/set-prefix", page.block("#!/bin/sh").replace("192.168.1.2 ", "192.168.1.51 "))  # its own
+    script = pathlib.Path(ROOT, "deploy/examples/set-prefix").read_text()
+    router.write("/etc/leasehold/set-prefix", script.replace("192.168.1.2 ", "192.168.1.51 "))  # its own
     router.sh("cp prefix-token leasehold.pem /etc/leasehold; no_proxy='*' sh /etc/leasehold/set-prefix 2001:db8:78::/56 7200")
     assert wait_for(lambda: "2001:db8:78::/56" in first.sh("leasehold prefix list"))
 

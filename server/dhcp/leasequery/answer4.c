@@ -4,6 +4,14 @@
 #include "server/dhcp/leasequery/bindings.h"
 #include "server/dhcp/policy/times.h"
 
+/*
+ * A reply describes the lease that was renewed last, with its option 82, and lists up to 63
+ * addresses of the client or remote ID. It omits a client identifier that only repeats the MAC
+ * address, and its renewal times take no account of classes. Spare addresses and holds are no
+ * leases. IPv4 has no bulk or active queries. The reply goes to the query's `giaddr`. An unlisted
+ * or malformed query is dropped, and counted in `leasehold_leasequeries_total`.
+ */
+
 bool answer4_is_allowed(const struct query_view *v, const struct query4 *q)
 {
     const struct settings *settings = network_map_settings(v->map);

@@ -10,6 +10,22 @@
 #include "server/dhcp/leasequery/scan4.h"
 #include "server/dhcp/leasequery/session.h"
 
+/*
+ * A reply lists the leases that clients may still be using, including revoked ones, and in IPv6 on
+ * request the relay data (option 47). While a node is unreachable, it might be renewing leases. So
+ * the others report those leases as valid for up to one more lease time, but never beyond the
+ * `headroom`. A lease that such a node gives to a new client is reported only once it has quorum
+ * again. A node without quorum drops UDP queries, and ends TCP queries with QueryTerminated after
+ * five seconds.
+ *
+ * An active query that resumes with a start time gets the missed changes, and then CatchUpComplete.
+ * A node keeps the last 65 536 changes since its start, and sends DataMissing if these do not reach
+ * back far enough.
+ *
+ * A connection that has neither read nor sent anything is closed after five minutes, or two for an
+ * active query. An idle one gives way to a new one after 30 seconds.
+ */
+
 typedef void waiting_answer(
     struct leasequery *q,
     const struct query_view *v,

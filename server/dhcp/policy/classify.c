@@ -7,6 +7,14 @@
 #include "proto/option/text.h"
 #include "proto/settings_codec.h"
 
+/*
+ * Many clients send options in their DISCOVER or SOLICIT that they omit later. So a REQUEST for an
+ * offer is classified as if it had those options too, and a client that omits them in a renewal
+ * keeps its lease in a pool of the class. After a change of the settings, this works only for
+ * classes that match on what an IPv4 lease stores: vendor class, user class and host name. Clients
+ * of other classes are refused once, and start over.
+ */
+
 static bool compare(const struct class_term *t, struct bytes value)
 {
     switch (t->comparison) {

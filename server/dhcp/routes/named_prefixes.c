@@ -10,6 +10,22 @@
 #include "server/dhcp/policy/v6/renumber6.h"
 #include "storage/settings/prefix_rules.h"
 
+/*
+ * A value that is set by command: `--preferred 0` deprecates it, and `--valid 0` withdraws it. A
+ * command that repeats nearly the same lifetimes writes nothing to disk. Unlike an advertised
+ * value, it is never delayed because it changes too often.
+ *
+ * A node without quorum stores nothing, but still listens to the router or the script. If it is
+ * told the same prefix, it serves that with the new lifetimes for as long as its holds last, and
+ * the clients keep their addresses when quorum returns. If it is told nothing, the prefix ends with
+ * the last lifetimes that it has heard. In another prefix the cluster has set no addresses aside,
+ * so the node stores that one as soon as it has quorum.
+ *
+ * Without quorum, a request that sets the prefix gets the HTTP status 503, so that a script also
+ * tries the other nodes. The node keeps the last value in memory, and drops it if the others have
+ * stored one since.
+ */
+
 enum {
     TURN_MS = 1000, /* between the nodes, so that an advertisement makes one entry */
     PROPOSE_MS = 5000,

@@ -10,6 +10,17 @@
 #include "server/dhcp/routes/keeper.h"
 #include "storage/settings/network6.h"
 
+/*
+ * With `routes: kernel`, every node on a router's link routes the delegated prefix to the router's
+ * link-local address, with metric 2048. A relayed router gets a route if the relay's link-address
+ * is in one of the network's subnets.
+ * - The route ends when the prefix is released or revoked, or with its hold, even while the server
+ *   is stopped. Renaming the network does not affect it. An imported prefix gets its route at the
+ *   first renewal.
+ * - A route that is deleted, or lost with its interface, is reinstalled.
+ * - If the prefix has a route from another source, the node adds none, and raises `route-failed`.
+ */
+
 enum {
     SLOTS_PER_STEP = 1024,
     BACKLOG_MAX = 16384,   /* a round pauses while more orders are queued */

@@ -10,6 +10,16 @@
 #include "server/import/compare/parts.h"
 #include "server/import/export/parts.h"
 
+/*
+ * Evaluates two configurations for the same DHCPv4 clients. In each subnet these are an unknown
+ * client, one client for each way of matching each class, and every reserved client. Of the global
+ * reservations it tries one of each kind in every subnet, and each changed one in the first subnet.
+ * A difference that affects a whole subnet is listed once.
+ *
+ * `leasehold import compare` also lists on standard error the lines that the import left out,
+ * except for options that have since been added to the settings.
+ */
+
 /* The bounds of compare_maps(). A unit of work is a pair of replies under simple settings. */
 enum {
     WORK_MAX = 50000,

@@ -5,7 +5,19 @@
 #include "server/import/inner.h"
 #include "server/import/plan/ipv6.h"
 
-/* Imports the blocks of dhcpd.conf: shared networks, subnets, groups and pools. */
+/*
+ * Imports the blocks of dhcpd.conf: shared networks, subnets, groups and pools.
+ *
+ * From `dhcpd.conf`, the import converts subnets, shared networks, groups, pools with `allow` and
+ * `deny`, hosts, lease times, `authoritative`, boot fields, options with their definitions and
+ * spaces, `class`, `subclass`, and `if` with `elsif` and `else`.
+ *
+ * Expressions can do what a Kea `test` can, plus `pick-first-value`. An `if` inside a host becomes
+ * a class for that MAC address. Any other `if` becomes a class whose `behind` preserves its
+ * precedence. Tests are grouped as dhcpd groups them: `a = 1 and b = 2 or c = 3` means `a = 1 and
+ * (b = 2 or c = 3)`. A comparison that never holds there, such as `binary-to-ascii` with leading
+ * zeros, matches no client.
+ */
 
 static void take_blocks(
     struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_scope *scope);

@@ -6,7 +6,30 @@
 #include "server/import/inner.h"
 #include "server/import/plan/ipv6.h"
 
-/* Imports dnsmasq.conf: runs the passes over its lines, and makes dnsmasq's defaults explicit. */
+/*
+ * Imports dnsmasq.conf: runs the passes over its lines, and makes dnsmasq's defaults explicit.
+ *
+ * The import reads `dnsmasq.conf`. Further files that no directive names follow it in the order of
+ * their names, as in a `conf-dir`. It converts `dhcp-range`, `dhcp-host`, `dhcp-option`,
+ * `dhcp-option-force`, `dhcp-boot`, `dhcp-ignore`, `domain`, `dhcp-authoritative`, and the other
+ * directives that have an equivalent.
+ *
+ * - dnsmasq takes the netmask from its interface. For a range without one, the set-up takes that of
+ *   the node's own interface in this subnet. Otherwise the netmask option counts, or else a /24,
+ *   which is widened to include the range and a nearby gateway. Each such guess is reported.
+ * - A `dhcp-host` that matches by host name, by MAC address prefix or with `tag:` becomes a class
+ *   with a pool of one address.
+ * - Each range keeps its lease time, options and boot file. A reserved address outside all ranges
+ *   gets, through a class, those of the range that dnsmasq would use.
+ * - Settings for a tag go to the pool whose range sets the tag, or to a class. The class matches
+ *   the hosts that set the tag, or the clients of `dhcp-match`, `dhcp-vendorclass`,
+ *   `dhcp-userclass`, `dhcp-mac`, `dhcp-circuitid`, `dhcp-remoteid`, `dhcp-subscrid`,
+ *   `dhcp-name-match` or `tag-if`. An option that some clients must not get has `send: no` in their
+ *   pool or class.
+ * - In DHCPv6 it converts `dhcp-range`, including `static` and `ra-stateless`; `option6:` for all
+ *   clients or for the tags of ranges; `dhcp-host` by DUID or MAC address; `dhcp-duid`. The server
+ *   DUID comes from the lease file.
+ */
 
 /* --- index of lines by key --- */
 

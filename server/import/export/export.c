@@ -10,6 +10,35 @@
 #include "server/import/export/parts.h"
 #include "storage/settings/names.h"
 
+/*
+ * Exports networks, subnets, pools, reservations, classes, options, lease times and boot fields for
+ * another server: the running settings with the reservations that were added by command, or a
+ * network.yaml.
+ *
+ * Global reservations become hosts without an address, and in Kea global reservations. Kea refuses
+ * an empty one, so that names the class `global-reservation`. In dhcpd, a class that has only the
+ * MAC addresses of more than 60 reservations gets them as subclasses.
+ *
+ * Where a class overrides a subnet's option, Kea gets the subnet's value in a last class. These
+ * differences are reported:
+ * - In Kea, a class with `behind` may win with its boot fields, or against another class. A class
+ *   for one network comes after the others, and a substring matches only as a prefix.
+ * - A class that a subnet's reservation assigns matches its client in all networks: in dhcpd, and
+ *   in Kea if it has a lease time.
+ * - dnsmasq does not add the classes of a global reservation to a subnet's, nor a subnet's boot
+ *   fields to those of a global one. dhcpd cannot have both a global reservation and another one
+ *   without an address for a client, nor a pool for the class `known-here`.
+ * - Of a reservation's identifiers, Kea and dhcpd check the strongest, and dnsmasq any.
+ * - `names` gives clients their domain, but no DNS records.
+ *
+ * The DHCPv6 export has the cluster's DUID. Routes, leasequery and reservations by relay options
+ * are left out and reported. dnsmasq reads the files of both families together, and takes the DUID
+ * from its lease file.
+ *
+ * A named prefix is written as its present value, and what refers to a prefix without a value is
+ * left out. A network.yaml has no values, so its export leaves out all that refers to one.
+ */
+
 static const struct export_format formats[] = {
     { "kea",     export_kea,     export_kea6     },
     { "dhcpd",   export_dhcpd,   export_dhcpd6   },

@@ -8,7 +8,13 @@
 #include "server/services/json/member.h"
 #include "storage/settings/kea_id.h"
 
-/* Writes IPv4 leases for Kea and ISC dhcpd, and leases of both families for RouterOS. */
+/*
+ * Writes IPv4 leases for Kea and ISC dhcpd, and leases of both families for RouterOS.
+ *
+ * Exported leases can be imported again unchanged. Times are rounded down to whole seconds, and
+ * Kea's IPv4 file has no hardware type. The exports of leases and of settings both use the subnet
+ * IDs of Kea's control API; the lease export prints them on standard error.
+ */
 
 void lease_export_deinit(struct lease_export *e)
 {

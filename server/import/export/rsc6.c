@@ -8,6 +8,15 @@
 #include "storage/settings/names.h"
 #include "storage/settings/network6.h"
 
+/*
+ * `leasehold settings export rsc --ipv6` writes a script for RouterOS 7.17 or later. Each network
+ * becomes a server with its options, an address pool, a prefix pool, and its reservations as
+ * bindings. A RouterOS pool is a prefix, so a range shrinks to the largest prefix inside it. A
+ * binding needs the client's DUID and IAID, which the export takes from its lease; reservations
+ * without a lease are reported. `lease export --ipv6 --format rsc` writes all active leases as
+ * bindings.
+ */
+
 /* The sections of the script. Each may refer to entries of the earlier ones. */
 enum menu { POOLS, OPTIONS, SERVERS, BINDINGS, MENUS };
 

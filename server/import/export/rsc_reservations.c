@@ -4,8 +4,14 @@
 #include "server/import/export/rsc_out.h"
 #include "storage/settings/client_identity.h"
 
-/* Writes reservations as static leases of RouterOS. Each distinct option value becomes an entry of
- * /ip dhcp-server option. */
+/*
+ * Writes reservations as static leases of RouterOS. Each distinct option value becomes an entry of
+ * /ip dhcp-server option.
+ *
+ * The script prints and skips what the router refuses, such as a static lease that it still has.
+ * The export reports the lines that need RouterOS 7.21 because they match relay agent information,
+ * and anything that a static lease cannot express, such as a global reservation.
+ */
 
 struct reservation_export {
     FILE *to, *notes;

@@ -8,6 +8,18 @@
 #include "server/import/files/import_refuse.h"
 #include "server/import/files/includes.h"
 
+/*
+ * Sorts the files of an import by their contents, so that `leasehold import`, `leasehold setup` and
+ * the set-up page make the same settings of them. Empty files and copies are skipped.
+ *
+ * A file that cannot be used is named with the line and the cause. `leasehold import` reports it as
+ * a problem and converts the others, and `leasehold setup` stops.
+ *
+ * The set-up shows a warning for whatever was left out, guessed, or changed for clients. While
+ * anything is left out, no subnet gets a green mark. Its full report also has what only changed its
+ * form.
+ */
+
 /* What is known of a file while the set is sorted. */
 struct entry {
     const struct import_format *format; /* NULL: it is no configuration */

@@ -7,6 +7,16 @@
  * Imports /etc/config/dhcp of OpenWrt by generating the dnsmasq lines that OpenWrt would. The
  * addresses of the interfaces are in /etc/config/network, which is a second file or appended to the
  * first.
+ *
+ * The import converts the dnsmasq settings: `config dhcp` with its options, `host`, `tag`, `match`
+ * and similar sections, `boot`, and the domain and DHCP settings of `config dnsmasq`. If odhcpd is
+ * the main DHCP server, it converts its `dns`, `router`, `ntp` and `domain`. The router and DNS
+ * server default to the OpenWrt device.
+ *
+ * In DHCPv6 it converts `dhcpv6 'server'`, for each `ip6addr` and for the interface's share of
+ * `ula_prefix`; `dns`, `domain`, `ntp`; hosts with `duid` or `mac`, and their `hostid`. The server
+ * DUID is `dhcp_default_duid`. Hosts without `hostid` keep the address that odhcpd derives from
+ * IPv4: `::23` for `192.168.1.23`.
  */
 /* --- option values --- */
 

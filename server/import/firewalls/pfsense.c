@@ -9,7 +9,21 @@
 #include "server/import/plan/match.h"
 #include "server/import/plan/options.h"
 
-/* Imports config.xml of pfSense and OPNsense: finds the interfaces and the enabled DHCP servers. */
+/*
+ * Imports config.xml of pfSense and OPNsense: finds the interfaces and the enabled DHCP servers.
+ *
+ * Each network gets the description and the subnet of its interface.
+ *
+ * The import converts ranges, additional pools, static mappings, options, boot files by
+ * architecture, and the rules for allowed, denied and unknown clients, also of pfSense with Kea.
+ * From OPNsense's Kea it takes subnets, reservations and options; from its dnsmasq, ranges, hosts,
+ * tags, options and boot files. Different interfaces can use different servers. The router and DNS
+ * server default to the interface address.
+ *
+ * In DHCPv6 it converts `dhcpdv6` with ranges, prefix ranges or pools, static mappings, DNS and NTP
+ * servers and the boot URL; the subnets, pools and reservations of OPNsense's Kea; the ranges,
+ * options and hosts of its dnsmasq.
+ */
 
 bool pfsense_is_on(struct tree *n, const char *name)
 {

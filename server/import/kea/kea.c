@@ -7,7 +7,25 @@
 #include "server/import/plan/ipv6.h"
 #include "storage/settings/kea_id.h"
 
-/* Imports the configuration of kea-dhcp4 or kea-dhcp6: shared networks, subnets and pools. */
+/*
+ * Imports the configuration of kea-dhcp4 or kea-dhcp6: shared networks, subnets and pools.
+ *
+ * The import reads `kea-dhcp4.conf`, or the output of `config-get`. It converts shared networks,
+ * subnets, pools, lifetimes, timers, options, `option-def`, boot fields, `authoritative`,
+ * `match-client-id`, `client-classes` and what requires them, and reservations by MAC address,
+ * client ID, DUID or circuit ID.
+ *
+ * - A subnet outside a shared network becomes a network named after its interface, or `subnet-ID`.
+ *   Its ID becomes `kea-id`.
+ * - A `test` can compare options, relay agent information, and MAC addresses or their prefixes,
+ *   with `member`, `and`, `or`, `not`, and `ifelse` for a missing option.
+ * - Where a subnet's option overrode a class's, the class gets `behind: network`.
+ * - Reservations keep their comments and host names, including the `ddns-qualifying-suffix`. Global
+ *   ones need `reservations-global`. Those that Kea ignores are reported.
+ *
+ * kea-dhcp6-serverid is not needed if the configuration has the complete DUID. The DUID of a second
+ * such file, that of an HA partner, goes into `former-duids`.
+ */
 
 struct tree *kea_subnets(const struct plan *p, struct tree *o)
 {

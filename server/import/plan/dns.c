@@ -7,7 +7,23 @@
 #include "server/config/values.h"
 #include "server/import/plan/options.h"
 
-/* Collects the DNS configuration that the importers find; dns_finalize.c builds the sections. */
+/*
+ * Collects the DNS configuration that the importers find; dns_finalize.c builds the sections.
+ *
+ * They take the following from each server:
+ * - ISC dhcpd: `ddns-update-style`, `ddns-updates`, `ddns-domainname`, `ddns-ttl`,
+ *   `do-reverse-updates`, `zone` and `key`.
+ * - Kea: `enable-updates`, `ddns-send-updates`, `ddns-qualifying-suffix`, `ddns-ttl`; domains,
+ *   servers and keys from a second file: `leasehold import kea kea-dhcp4.conf kea-dhcp-ddns.conf`.
+ * - pfSense, OPNsense: the dynamic DNS settings of an interface or subnet, with the key.
+ * - pfSense, OPNsense, without DDNS: lease registration in the router's resolver.
+ * - dnsmasq, Pi-hole, OpenWrt: `domain`; `host-record`, `address` and `cname` in that domain as
+ *   `records`; `dhcp-name-match` for `dhcp-ignore-names` as `never`.
+ * - Windows Server: the DNS domain of each scope that updates DNS.
+ *
+ * If the old server sent no domain name, the import keeps it that way with `domain-name: {send:
+ * no}`.
+ */
 
 const char *plan_dns_name(struct plan *p, const char *name)
 {

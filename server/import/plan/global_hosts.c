@@ -5,6 +5,42 @@
 #include "server/import/plan/ipv6.h"
 #include "server/import/plan/match.h"
 
+/*
+ * A host that the old server used in every network is written once, as a global reservation. If the
+ * file has only one subnet, or in DHCPv6 one network, the reservation is put there. A host that
+ * gives nothing is kept only if the file treats known clients differently. Global reservations need
+ * feature level 8, and the report says so if the cluster has a lower one.
+ *
+ * These become global reservations:
+ * - ISC dhcpd: a `host` without a fixed address. One with an address also gets an empty one, if
+ *   another network tests for known clients.
+ * - ISC dhcpd, IPv4: each MAC address of a class with more than 60 such subclasses. It names the
+ *   class `NAME-members`, which the class `NAME` matches.
+ * - Kea: a reservation at the top of the file, if a subnet has `reservations-global`. Its address
+ *   is reserved in the subnet that contains it.
+ * - dnsmasq: a `dhcp-host` without an address. One with an address also gets an empty one, if the
+ *   file tests `known-othernet`.
+ * - RouterOS: a static lease without an address and without a server.
+ *
+ * A global reservation makes its client `known` in every network, but the old server may have known
+ * it in fewer. A subclass is no host for dhcpd, and `deny unknown-clients` outside a pool does not
+ * count hosts whose address is in another network. Kea ignores global reservations without
+ * `reservations-global`. To keep what these clients get, conditions then test the class
+ * `known-here` instead of `known`. It is made of these classes:
+ * - `no-host`: its clients count as unknown everywhere.
+ * - `host-elsewhere`: its clients count as unknown in the networks of the class
+ *   `without-global-hosts`; from dnsmasq, in all networks.
+ * - `host-here`: its clients count as known in spite of these two.
+ *
+ * A reservation names the class `NAME-hosts` instead of `NAME` if that class must not apply in some
+ * networks, or in the other family. The import reports what it cannot keep:
+ * - The name, options and boot fields of Kea's global reservations also apply in subnets without
+ *   `reservations-global`.
+ * - A client with a global reservation and one for its subnet is in the classes of both.
+ * - Both families share the list. A client has one host name, and one of IPv4 is also `known` in
+ *   DHCPv6. A reservation by DUID also matches a DHCPv4 client that sends this DUID.
+ */
+
 /* The classes without a condition that mark a reservation, and those that are made of them. */
 static const char host_elsewhere[] = "host elsewhere"; /* counts only in the open networks */
 static const char no_host[] = "no host";               /* counts in no network */

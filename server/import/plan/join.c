@@ -5,7 +5,14 @@
 #include "server/import/plan/match.h"
 #include "server/import/plan/options.h"
 
-/* Merges the IPv4 plan and the IPv6 plan into one dual-stack configuration. */
+/*
+ * Merges the IPv4 plan and the IPv6 plan into one dual-stack configuration.
+ *
+ * An IPv6 network is merged with the IPv4 network that has the same name or interface, or in
+ * dnsmasq the same tag. If each family has only one network, those two are merged. To merge others,
+ * map them to one name: `--map 192.0.2.0=lan --map 2001:db8:1::/64=lan`. Unnamed Kea subnets are
+ * called `subnet-ID` and `subnet6-ID`.
+ */
 
 /* --- networks --- */
 

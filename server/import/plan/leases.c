@@ -5,7 +5,20 @@
 #include "proto/option/text.h"
 #include "server/import/plan/plan.h"
 
-/* The leases of a plan. They are appended in file order, and the last one of each address wins. */
+/*
+ * The leases of a plan. They are appended in file order, and the last one of each address wins.
+ *
+ * These rules apply to the import of leases in every format:
+ * - An active lease keeps its expiry time, also if the cluster has run on trial and was stopped. A
+ *   lease from before that stop then shows the import as its start time.
+ * - Declined addresses are skipped. So are the IPv6 leases of a mixed file, if no network has
+ *   `ipv6`.
+ * - Host names with characters other than letters, digits, `-`, `_` and `.` are reported and
+ *   dropped.
+ * - If a client has several active leases in one network, the one that expires last wins. In IPv6
+ *   this applies per IA and /64.
+ * - Kea's files are also read after a spreadsheet has saved them.
+ */
 
 void plan_add_lease(struct plan *p, const struct plan_lease *lease)
 {

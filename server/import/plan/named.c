@@ -6,6 +6,24 @@
 #include "server/import/plan/ipv6.h"
 #include "storage/settings/named_prefix.h"
 
+/*
+ * Makes a named prefix of each prefix that the old server took from its provider. This needs
+ * feature level 6.
+ * - dnsmasq: a /64 for the interface of each `constructor:`.
+ * - RouterOS: the pool of a `/ipv6 dhcp-client`, as long as its `prefix-hint`, or else a /56. A
+ *   pool with `from-pool` is a part of it, or without `prefix` a named prefix of its own. If the
+ *   router takes prefixes from the same pool, clients get only the upper half. MikroTik's manual
+ *   does not say which part a `from-pool` gives.
+ * - OpenWrt: a /64 for each interface with `ip6assign`, beside its ULA, as far as `prefix_filter`
+ *   admits them. A filter narrower than `2000::/3` does not restrict the value.
+ * - pfSense, OPNsense: the tracked WAN with its delegation size, and a subnet for each prefix ID.
+ *   Without a size, or with a custom DHCPv6 client configuration, a /64 for each interface. This
+ *   includes OPNsense's automatic server and Kea's dynamic pools.
+ *
+ * If several networks delegated prefixes from one such pool, each gets an equal part of it. The
+ * subnet IDs that the file assigns to the router's own interfaces are not delegated.
+ */
+
 enum { NAME_KEPT = 40 }; /* leaves room to make a name valid and unique */
 
 struct plan_named {

@@ -4,7 +4,50 @@
 #include "server/import/plan/ipv6.h"
 #include "server/import/rsc/parts.h"
 
-/* Imports a RouterOS export: stores its commands as records, and runs the passes over them. */
+/*
+ * Imports a RouterOS export: stores its commands as records, and runs the passes over them.
+ *
+ * Each menu becomes the following:
+ * - `/ip dhcp-server`: a network named after the server, or after its interface if the name has no
+ *   usable characters. `lease-time`, `authoritative`, `always-broadcast`, `bootp-support`,
+ *   `bootp-lease-time`, `conflict-detection`, `ipv6-only-preferred` and the domain of
+ *   `add-dns-entries` are kept. `dynamic-lease-identifiers` becomes `match-client-id`. A server
+ *   without a pool serves only its static leases.
+ * - `/ip pool`: pools in the subnets that contain them, following `next-pool`. A subnet belongs to
+ *   the server whose interface or relay is in it; ranges of other servers there are reported.
+ * - `/ip dhcp-server network`: a subnet with `routers`, `domain-name-servers`, `domain-name`,
+ *   `ntp-servers`, `netbios-name-servers`, `subnet-mask`, option 138, `next-server` and
+ *   `boot-file`. `dns-server` defaults to the servers of `/ip dns`, `ntp-server` to those of
+ *   `/system ntp client`, and `next-server` to the router. If networks split a subnet or are
+ *   nested, their values become options of the reservations and pools inside them.
+ * - `/ip dhcp-server lease`: a reservation, with its comment and lease time. A `client-id` that is
+ *   only `1:` plus the MAC address is dropped, so that the reservation survives a change of client
+ *   ID. `block-access` becomes a block with its comment, which the settings keep as a class. If the
+ *   router has several servers, the class names the network of its server, so rename that with
+ *   `--map`, or in both places. A pool as its address becomes a class with that pool. A lease with
+ *   relay agent IDs of its own matches by those alone.
+ * - `/ip dhcp-server option`, `option sets`: `option-N` with the same bytes, and `force`. A
+ *   server's options override those of its networks. `$(NETWORK_GATEWAY)` is filled in; variables
+ *   that vary per client cannot be converted. `$(HOSTNAME)` becomes the router's identity, and a
+ *   quoted number above 255 two or four bytes. MikroTik's manuals do not settle these two, so the
+ *   report has the `raw-value` to check.
+ * - `/ip dhcp-server matcher`, `vendor-class-id`: a class with its pool and options. With neither,
+ *   its clients get only reserved addresses. A `next-pool` that leads to the pool of the server is
+ *   reported.
+ *
+ * Of two routers, the one without `delay-threshold` gives the settings, or else the first. The
+ * other adds its static leases, also if its servers are disabled because it stands by. If both have
+ * one address for different clients, the first keeps it, and the report says so. The addresses of
+ * both routers are taken out of the pools. For a router with a `delay-threshold`, the set-up asks
+ * which node waits in its place, and writes that node's delay into the same networks.
+ *
+ * The report names a bridge with `dhcp-snooping` or `vlan-filtering`. The router's own server was
+ * on the bridge itself, but a node is behind a port, which then needs `trusted=yes` or the right
+ * `pvid`.
+ *
+ * Defaults are those of the RouterOS version in the export's header. If there is no header and the
+ * servers have `disabled=no`, the import assumes version 6 and says so.
+ */
 
 static const char lost_queue[] =
     "the router made queues that limit the speed of its clients, and Leasehold makes none: add "

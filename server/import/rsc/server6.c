@@ -7,7 +7,13 @@
 #include "server/import/rsc/parts.h"
 #include "server/import/rsc/value.h"
 
-/* Imports /ipv6 dhcp-server. Each server becomes the IPv6 part of the network on its interface. */
+/*
+ * Imports /ipv6 dhcp-server. Each server becomes the IPv6 part of the network on its interface.
+ *
+ * It converts `/ipv6 dhcp-server` with `lease-time`, `preference` and `rapid-commit`. A pool with
+ * `prefix-length=128` becomes an address range, any other a `delegation`. Bindings become
+ * reservations, for any IAID. Options and option sets, or else the IPv6 servers of `/ip dns`.
+ */
 
 /* --- options --- */
 

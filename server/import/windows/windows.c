@@ -5,8 +5,21 @@
 #include "server/config/values.h"
 #include "server/import/windows/parts.h"
 
-/* Imports the configuration of Windows Server: the XML of Export-DhcpServer, or the output of
- * "netsh dhcp server dump". */
+/*
+ * Imports the configuration of Windows Server: the XML of Export-DhcpServer, or the output of
+ * "netsh dhcp server dump".
+ *
+ * - A scope or superscope becomes a network, with a default `lease-time` of 8 days, and pools
+ *   without the exclusions. Inactive scopes are reported.
+ * - A reservation's name and description become its comment. Windows stores no type byte of a
+ *   client ID, so the import uses 255 for a DUID and 0 otherwise.
+ * - Options keep their level, and those of a user or vendor class go into a class. Vendor options
+ *   stay in option 43. Options 66 and 67 also set `next-server` and `boot-file`.
+ * - A policy becomes a class with exclusive use of its ranges. Filters become classes with `block:
+ *   yes`.
+ * - In DHCPv6 it converts scopes with exclusions, lifetimes, options and reservations, from
+ *   `Export-DhcpServer` but not from `netsh`.
+ */
 
 enum { DEFAULT_S = 691200 };
 

@@ -6,6 +6,18 @@
 #include "server/import/compare/compare.h"
 #include "server/manage/review/clients.h"
 
+/*
+ * The review that `settings edit`, `apply` and `rollback` show on a terminal, and the dashboard
+ * before it applies. It lists each value that changes for clients, and what a new subnet gives. The
+ * commands ask for confirmation if more than three clients lose their address, a block ends, or
+ * clients lose their gateway or DNS servers; `--yes` skips this.
+ *
+ * In each IPv4 subnet, the review tries an ordinary client, members of each class, and each
+ * reservation of the settings. It does not try combinations of classes, or reservations that were
+ * added by command. In IPv6 it compares subnets, pools, reservations and the values of classes, but
+ * not their conditions. It says so if there is too much to compare.
+ */
+
 enum { CHANGES_MAX = 200 };
 
 static bool is(const char *a, const char *b)

@@ -1,5 +1,13 @@
 #include "server/dhcp/policy/monitor/advertisement.h"
 
+/*
+ * Thread border routers, such as smart speakers and TV boxes, send advertisements too, often with a
+ * ULA prefix of their own. They raise no alert, and the set-up does not propose their prefix. A
+ * sender counts as such a router if it sets the SNAC Router flag, or offers neither a default route
+ * nor a global prefix. It is still checked if the settings name it as a `router`, or have a subnet
+ * that it announces.
+ */
+
 enum { FINAL_ADVERTISEMENTS_MS = 10000 }; /* final advertisements: up to three (RFC 4861 6.2.5) */
 
 bool advertised_prefix_is_global(const struct advertised_prefix *p)

@@ -2,6 +2,25 @@
 
 #include "base/own.h"
 
+/*
+ * Every node with an interface in the network listens to the router, and it is enough if one of
+ * them hears it. A router advertises one /64, and the value is the prefix of the configured
+ * `length` around it. What the router does has these results:
+ * - It advertises a new prefix: that becomes the value. The old one ends at once, or stays
+ *   deprecated for as long as the router says.
+ * - It adds a new prefix, and lets the lifetimes of the old one count down: the new one becomes the
+ *   value within seconds, and the old one is deprecated. Routers do this when they have lost a
+ *   prefix. If both prefixes still work, the value does not change back.
+ * - It advertises several, and keeps extending the value: the value stays while it is preferred.
+ *   Then the one with the longest preferred lifetime follows. ULA prefixes never count.
+ * - It repeats its lifetimes: the cluster stores them again only when half of the stored lifetime
+ *   has passed, which spares flash memory. Shorter ones are stored at once.
+ *
+ * If two listed routers have no prefix in common, the value stays until they agree, or one has not
+ * answered for a minute. Only a node that hears the router raises the alerts about its
+ * advertisements.
+ */
+
 enum {
     SLACK_MS = 3000, /* lifetimes that count down are rounded, and arrive a little late */
     COUNTDOWN_MS = 2 * SLACK_MS, /* by then, a fixed lifetime has moved its end */

@@ -1,5 +1,17 @@
 #include "server/dhcp/policy/v6/renumber6.h"
 
+/*
+ * Leases in a named prefix:
+ * - Lifetimes. A lease is preferred for at most 45 minutes, valid for at most 90, and never
+ *   outlasts the value (RFC 9096). Clients renew within the prefix's `renew-time`.
+ *   `information-refresh` defaults to ten minutes.
+ * - After a change, each client gets its new address or prefix when it renews. The old one is
+ *   deprecated while the former value is valid, and withdrawn after that, with its route. Its lease
+ *   stays listed until it expires.
+ * - In DNS, reserved names, `records` and the nodes' reverse zones follow a change at once, and
+ *   other names when their clients renew.
+ */
+
 static void limit(struct seconds *time, uint32_t most)
 {
     time->value = time->value < most ? time->value : most;

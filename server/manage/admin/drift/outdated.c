@@ -13,6 +13,15 @@
 #include "server/services/json/member.h"
 #include "server/services/json/rows.h"
 
+/*
+ * The cluster recognises a file by its node and path, and a file stays outdated if other parts of
+ * it are edited. The comparison is by line, so a different notation of a value counts as a change,
+ * but a different order of lines does not.
+ *
+ * After an outdated file was applied, the dashboard offers to restore the lost changes while
+ * keeping those of the file, and `leasehold status` names the version to roll back to.
+ */
+
 enum { LOSS_SHOWN_S = 7 * 24 * 3600 };
 
 static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_LEASES_MS };

@@ -12,6 +12,13 @@
 #include "server/services/json/member.h"
 #include "storage/settings/names.h"
 
+/*
+ * The node warns if new settings lack the network of a link, leave a node without an address in its
+ * network, name a node as DDNS server, or leave added reservations unmatched or without a subnet.
+ * `settings edit`, `apply` and `rollback`, `settings check`, the API and the dashboard all show the
+ * warnings.
+ */
+
 struct review {
     const struct http_request *request;
     struct http_answer *answer;

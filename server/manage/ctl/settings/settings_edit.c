@@ -12,6 +12,12 @@
 #include "server/manage/ctl/settings/settings.h"
 
 /*
+ * `leasehold settings edit` applies what the editor saves; an unchanged file cancels it. If someone
+ * else changes the settings meanwhile, it merges both changes, and marks any conflict. An edit that
+ * was not applied is kept, and the command prints how to resume it.
+ */
+
+/*
  * `leasehold settings edit`: opens the active settings in an editor, and applies the result.
  *
  * The draft is a temporary file whose name contains the version that it is based on. It is deleted

@@ -11,6 +11,15 @@
 #include "storage/settings/names.h"
 #include "storage/store_names.h"
 
+/*
+ * Resolvers may cache an answer for `ttl`, and a negative one for five seconds. A node that is
+ * catching up leaves queries to the others. A node without quorum answers from its own data. A name
+ * then lasts for the whole hold of its lease, because the node cannot record renewals.
+ *
+ * Reverse zones are cut at octet boundaries, so a /23 has two, and a /26 claims its whole /24. IPv6
+ * reverse zones are cut at nibbles.
+ */
+
 enum {
     TURN_MAX = 64, /* queries per turn of the loop, so that DHCP is not held up */
     DENIALS_MAX = LISTENER_QUERIES_MAX / 2,

@@ -14,6 +14,16 @@
  *
  * RFC 4703 5.3.2 and 5.4 delete whole RRsets. These may contain an operator's records, so the
  * steps delete single records, and only those that a DHCP server has written.
+ *
+ * Records that Leasehold has not made are changed only if the zone already has one of these:
+ * - the client's name, with no A or AAAA record other than the client's own addresses: Leasehold
+ *   adopts these records and their PTR records, and deletes them when the lease ends. Other record
+ *   types stay.
+ * - another address under the client's DHCID: It is deleted as stale if it is in a pool. A pool
+ *   that spans a whole IPv6 subnet does not count.
+ * - another PTR record for the client's address: It is replaced if it points to another client in
+ *   the zone or, for a pool address, to a name that does not exist in the zone. Otherwise the new
+ *   record is added next to it.
  */
 enum {
     ROUNDS_MAX = 3,
