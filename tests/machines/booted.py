@@ -51,6 +51,11 @@ class Booted:
                                  "--ipc", "sh", "-c", boot)
         assert wait_for(lambda: self.try_("systemctl is-system-running | grep -qE 'running|degraded'") == 0, 60), name
 
+    def forget_mirror(self):
+        """The lab reaches none, so `apt-get update` would only wait."""
+        self.sh("rm -f /etc/apt/sources.list.d/*; : >/etc/apt/sources.list")
+        return self
+
     def first_process(self):
         with open(f"/proc/{self.process.pid}/task/{self.process.pid}/children") as f:
             return f.read().strip()

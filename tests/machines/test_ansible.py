@@ -29,7 +29,7 @@ exec nsenter -t {pid} -a env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "$
 @pytest.fixture()
 def machines(bases, lab):
     base = bases("bookworm", "python3", "python3-apt")
-    return {n: Booted(lab, base, f"node{n}", f"192.168.1.{n + 1}") for n in (*NODES, NEWCOMER)}
+    return {n: Booted(lab, base, f"node{n}", f"192.168.1.{n + 1}").forget_mirror() for n in (*NODES, NEWCOMER)}
 
 
 @pytest.fixture()

@@ -5,6 +5,15 @@
     mode: "0644"
   tags: package
 
+# A fresh host has no lists. One without a mirror goes on, because it may have all dependencies already.
+- name: Refresh apt's package lists
+  ansible.builtin.apt:
+    update_cache: true
+    update_cache_retries: 1
+  changed_when: false
+  failed_when: false
+  tags: package
+
 - name: Install it
   ansible.builtin.apt:
     deb: /var/cache/leasehold.deb
