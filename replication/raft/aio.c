@@ -19,6 +19,14 @@
  * raft_uv writes only through AIO. But if a write would block, it submits it on a worker, and waits
  * there for its event. With an emulated context every write takes that way, and is a pwritev().
  * raft_uv opens segments with O_DSYNC, so the data is on the disk when that returns.
+ *
+ * Each start chooses one of three modes, and logs it as event=log-writes:
+ *   aio       the kernel and the file system can write without blocking.
+ *   direct    they cannot, as without CONFIG_AIO (MikroTik's published kernel configurations have
+ *             none) or before Linux 4.13. A thread writes.
+ *   buffered  the file system has no O_DIRECT. A thread writes through the page cache.
+ * In every mode an ACK waits for the disk, and the files are the same. The last two take more CPU
+ * under load.
  */
 
 /* These replace libraft's functions through the linker's --wrap. Its errnos are negative. */

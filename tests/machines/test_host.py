@@ -20,7 +20,7 @@ from usual import UsualLab
 
 DIST = pathlib.Path(ROOT, "build", "dist")
 PACKAGE, IMAGE = DIST / f"leasehold_{VERSION}_amd64.deb", DIST / f"leasehold-{VERSION}-amd64.tar"
-README, GUIDE = Page("../README.md"), Page("guides/INSTALL.md")
+README, GUIDE, UPGRADING = Page("../README.md"), Page("guides/INSTALL.md"), Page("guides/UPGRADING.md")
 WITH_REAL_CLIENTS = (
     "test_clients.py",
     "test_clients6.py",
@@ -171,8 +171,8 @@ class UnderAnEngine:
         unbooted.sh(f"cp /media/*.tar /media/*.yaml .\n{self.preparation}")
         return unbooted
 
-    def block(self, part):
-        return GUIDE.block(part).replace("docker ", f"{self.engine} ")
+    def block(self, part, page=GUIDE):
+        return page.block(part).replace("docker ", f"{self.engine} ")
 
     def compose(self, words):
         return f"{self.engine} compose {words}"
@@ -200,7 +200,7 @@ class WithLaterJobs(UnderAnEngine):
         machine.sh(self.block("TZ="))
         machine.sh(f"{self.engine} tag leasehold:{VERSION} leasehold:next; sed -i s/:{VERSION}/:next/ compose.yaml")
         address, mac = new_lease(machine)
-        machine.sh(self.block(".tar\ndocker compose up"))
+        machine.sh(self.block("docker compose up", UPGRADING))
         assert "leasehold:next" in machine.sh(f"{self.engine} ps")
         wait_for_output(machine, self.compose(f"exec -T leasehold leasehold lease show {address}"), mac)
         assert "TZ=MSK-3" in machine.sh("xargs -0 -n1 </proc/$(pgrep -ox leasehold)/environ")

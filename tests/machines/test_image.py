@@ -19,7 +19,7 @@ from office import Page
 
 OWN = {"x86_64": "amd64", "aarch64": "arm64"}[os.uname().machine]
 GUIDE = "guides/INSTALL.md"
-UPGRADE = ".tar\ndocker compose up"
+UPGRADING = "guides/UPGRADING.md"
 
 
 def blob(digest):
@@ -82,9 +82,9 @@ def test_the_static_program_runs_under_the_unit(bases, lab):
     assert machine.sh("stat -c '%U' /run/leasehold/api.sock") == "leasehold\n"
 
 
-def block(part):
+def block(part, page=GUIDE):
     """A block of the guide, for the architecture of this machine."""
-    return Page(GUIDE).block(part).replace("-amd64.tar", f"-{OWN}.tar")
+    return Page(page).block(part).replace("-amd64.tar", f"-{OWN}.tar")
 
 
 @pytest.fixture()
@@ -127,14 +127,13 @@ class DemoAfterSetUp(Demo):
         self.lab.wait_until_serving()
 
 
-def test_each_block_of_the_guide_is_tried_or_needs_a_router():
+def test_each_block_for_containers_is_tried():
     page = Page(GUIDE)
-    for tried in ("docker compose up", "compose-witness.yaml", "docker compose exec", "LEASEHOLD_FORGOT_PASSWORD=1", UPGRADE):
+    for tried in ("docker compose up", "compose-witness.yaml", "docker compose exec", "LEASEHOLD_FORGOT_PASSWORD=1"):
         page.block(tried)
     for in_test_host in ("podman.socket", "TZ="):
         page.block(in_test_host)
-    page.all_used("/system/device-mode", "/container/add", "/container/start", "/container/shell", "/container/remove",
-                  "/container/envs/add", "/ip/address/add")
+    assert not [text for text in page.left if re.search("docker|podman", text)]
 
 
 def test_three_containers_tell_the_story_of_the_demo(hosts):
@@ -157,7 +156,7 @@ def test_a_new_container_takes_over_the_node_of_the_old_one(hosts):
     visitor, read_log = set_up_page(host)
     visitor.found(read_log)
     before = host.first()["leasehold"]
-    host.type(block(UPGRADE))
+    host.type(block("docker compose up", UPGRADING))
     assert wait_for(lambda: "cluster office" in host.type(block("docker compose exec"))), host.log_text()
     assert host.first()["leasehold"] != before
 

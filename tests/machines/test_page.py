@@ -13,7 +13,7 @@ from rawclient import ACK, RawClient
 def machines(request, bases, lab):
     """Three that have nothing of the server. The first one may log in on the others."""
     base = bases(request.param, "openssh-server", "openssh-client")
-    first, *others = made = [Booted(lab, base, f"m{n}", f"192.168.1.{n + 1}") for n in (1, 2, 3)]
+    first, *others = made = [Booted(lab, base, f"m{n}", f"192.168.1.{n + 1}").forget_mirror() for n in (1, 2, 3)]
     first.sh("ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cp .ssh/id_ed25519.pub /srv/shared")
     for machine in made:
         machine.sh("cp /srv/shared/leasehold.deb leasehold_0_all.deb")

@@ -27,7 +27,7 @@ def office():
 def started(hosts):
     page = Page("guides/QUICKSTART.md")
     install, start, read_log = page.block("systemctl enable").splitlines()
-    assert install.startswith("apt-get install ") and read_log.startswith("journalctl ")
+    assert install.startswith("apt-get update && apt-get install ") and read_log.startswith("journalctl ")
     page.all_used("cmake --workflow")  # this server is the one that was built
     for host in hosts:
         host.sh(start)
@@ -115,9 +115,13 @@ def test_two_routers_become_a_cluster(office):
     assert wait_for(lambda: static[2] not in sql("select address from spare_addresses"))
     assert {last: address_of(office, last) for last in static} == static
     assert wait_for(lambda: sql("select state from lease where hold & 15 = 1").count("bound") == 4)
+    page = Page("guides/ROUTEROS.md")
+    second.sh(page.block("leasehold reservation export").replace("/tmp/", ""))
+    assert f"address={static[1]} " in second.sh("cat static.rsc") and f"address={dynamic[10]} " in second.sh("cat leases.rsc")
     first.sh("kill -9 $(cat /run/server.pid)")
     assert {last: address_of(office, last) for last in static | dynamic} == static | dynamic
-    Page("guides/ROUTEROS.md").all_used("/export", "/ip/dhcp-server/disable", "/ip/dhcp-relay/add")  # these need a router
+    page.block("deploy/container/image.py")  # tests/install builds the images
+    assert all(text.lstrip().startswith("/") for text in page.left)  # the others need a router
 
 
 def test_the_set_up_goes_on_when_its_second_node_was_emptied(office):

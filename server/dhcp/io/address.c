@@ -312,7 +312,8 @@ static int keep_longest_match(const struct nlmsghdr *h, void *data)
 }
 
 /* Linux before 4.13 ignores RTM_F_FIB_MATCH, and reports an address without a route as on-link at
- * any interface that is named. So this reads all routes. */
+ * any interface that is named. So this reads all routes, and ignores policy rules and multipath
+ * routes. */
 static struct route search_routes(struct addresses *a, unsigned index, struct ip4 address)
 {
     struct route_search s = { .index = index, .address = address };
