@@ -189,14 +189,14 @@ def test_a_cluster_is_looked_after(office, operations, backup):
     second.sh(f"mkdir -p /etc/systemd/system; cp {ROOT}/deploy/leasehold-backup.* /etc/systemd/system")
     second.sh(backup.block("leasehold-backup.timer"))
     assert second.sh("ls /var/backups/leasehold").startswith("office-node2-")
-    second.sh(upgrading.block("apt-get install").replace("apt-get install", "# apt-get install"))
+    second.sh(upgrading.block("apt-get install").replace("apt-get update", "# apt-get update"))
     assert wait_for(lambda: second.try_(upgrading.block("leasehold upgrade finish")) == 0)
     second.sh(upgrading.block("systemctl stop leasehold"))  # for a newer Debian; its reboot starts the server again
     second.sh("systemctl start leasehold")
     assert wait_for(lambda: serving(office.machines[3], *NODES), 20), second.log()
     assert wait_for(lambda: second.try_(upgrading.block("leasehold node list\nleasehold verify")) == 0)
     troubleshooting.all_used()
-    upgrading.all_used("cd /etc/leasehold", "config/web.pem", "pki renew ca")  # test_join_adopt, test_trust, test_offline_ca
+    upgrading.all_used("docker compose up")  # tests/install does this
 
 
 def test_a_dead_node_is_replaced(office, install, operations):
@@ -207,7 +207,10 @@ def test_a_dead_node_is_replaced(office, install, operations):
     assert_cluster(office.machines)
     assert wait_for(lambda: serving(first, 1, 3, 4), 20)
     operations.all_used()
+    assert "ok" in first.sh(install.block("leasehold platform check")).split()
     install.all_used("leasehold.openwrt",  # test_missing_disk.py does this
+                     "deploy/container/image.py", "docker compose up", "podman.socket", "docker compose exec",
+                     "LEASEHOLD_FORGOT_PASSWORD=1", "TZ=", "compose-witness.yaml",  # tests/install, with the images
                      "ansible-playbook",  # tests/install
                      "leasehold.sysusers", "cmake --install", "systemd-sysusers")  # and tests/install these
 
