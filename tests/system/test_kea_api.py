@@ -307,7 +307,7 @@ def test_other_commands_name_our_way(node):
 
 def test_the_manual_has_the_commands(node):
     with open(os.path.join(ROOT, "docs", "API.md")) as f:
-        cells = re.findall(r"^\| (`.*?) \| (?:read|operate) \|", f.read(), re.M)
+        cells = re.findall(r"^\| (`.*?) \| (?:read|operate) \|", f.read().partition("### Commands")[2], re.M)
     listed = {name.replace("N", family) for cell in cells for name in re.findall("`(.*?)`", cell) for family in "46"}
     assert listed == {*ask(node, "list-commands"), *ask(node, "list-commands", family=6)}
 
