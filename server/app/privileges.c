@@ -13,7 +13,7 @@
 #include "server/config/node_home.h"
 #include "server/dhcp/io/port_holder.h"
 
-/* The capabilities that a node keeps (docs/guides/SECURITY.md). */
+/* The capabilities that a node keeps (docs/internals/THREATS.md). */
 
 /* @endpoint is like "10.0.0.1:443", or empty. */
 static bool has_low_port(struct bytes endpoint)

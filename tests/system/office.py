@@ -112,6 +112,12 @@ class Page:
         assert not self.left, f"{self.name}: nobody tried:\n{self.left[0]}"
 
 
+def example(name):
+    """A file that the package installs beside the manual."""
+    with open(os.path.join(ROOT, "deploy/examples", name)) as f:
+        return f.read()
+
+
 def printed(text):
     """The commands that a person is told to type."""
     return re.findall(r"^  (\S.*)$", text.partition("next")[2], re.M)

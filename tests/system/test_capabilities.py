@@ -1,4 +1,4 @@
-"""A node that root starts keeps only the capabilities that SECURITY.md names, in every thread."""
+"""A node that root starts keeps only the capabilities that THREATS.md names, in every thread."""
 import pytest
 from first_start import Visitor, last_link
 from joining import assert_cluster, host, invite

@@ -97,7 +97,7 @@ def test_a_program_signs_in_with_a_token(office):
     assert office.machines[3].sh(page.block("leasehold dashboard")).startswith("https://192.168.1.4:8443/#enter?code=")
     page.all_used("openssl req", "certificate: ",  # test_trust.py does these
                   "ssh -N", "sign-in set", "sign-in check",  # test_sign_in.py, test_secrets.py and test_provider.py these
-                  "proxy_pass", "ProxyPass", "proxies:")  # and test_reverse_proxy.py these
+                  "proxies:")  # and test_reverse_proxy.py this
 
 
 def test_a_vlan_needs_an_interface_and_the_settings_alone(office, operations):

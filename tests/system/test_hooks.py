@@ -268,7 +268,7 @@ def test_each_kind_of_event_happens_and_says_what_the_page_says(tmp_path):
         page = file.read()
     kinds = set(re.findall(r"^\| (\w+) \|", page.split("## Cluster events")[0], re.M)) - {"event"}
     with open(os.path.join(ROOT, "docs/guides/MONITORING.md")) as file:
-        page = file.read().partition("## Webhooks")[0]
+        page = file.read().partition("\n## Hooks")[2].partition("## Webhooks")[0]
     variables = set(re.findall(r"`(LEASEHOLD_\w+)`", re.sub(r".*only in IPv6.*", "", page)))
     program = tmp_path / "on-lease"
     program.write_text(RECORDER.format(folder=tmp_path))

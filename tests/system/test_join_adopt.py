@@ -1,4 +1,4 @@
-"""A cluster of 0.4 with an offline CA is upgraded, works as before, and adopts joining by token as UPGRADING.md says.
+"""A cluster of 0.4 with an offline CA is upgraded, works as before, and adopts joining by token as OFFLINE-CA.md says.
 
 It begins with the program of LEASEHOLD_OLDER: today's at feature level 5, or the release's own.
 """
@@ -52,7 +52,7 @@ def test_an_offline_ca_is_kept_and_then_given_up():
         for number, node in nodes.items():
             if number > 1:
                 assert "node 3 still relies on the CA" in refusal(first, "leasehold node invite")
-            node.sh(Page("guides/UPGRADING.md").block(HOME))
+            node.sh(Page("guides/OFFLINE-CA.md").block(HOME))
             text = re.sub(r"  tls:\n(    .*\n)+", "  tls: auto\n", node.sh(f"cat {CONFIG}"))
             text = text.replace("192.168.1.4:8443", "0.0.0.0:8443")  # node 3 gets a certificate without an address
             node.write(CONFIG, text.replace("/etc/leasehold/node.", f"{HOME}/web."))

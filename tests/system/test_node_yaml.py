@@ -2,6 +2,7 @@
 import contextlib
 import json
 import subprocess
+import textwrap
 
 import pytest
 from joining import HOME, NODE_YAML, assert_cluster, three_nodes
@@ -80,9 +81,9 @@ def test_the_hook_of_the_manual_is_called_also_with_the_leader_down(office):
             node.write("/etc/hosts", "127.0.0.1 localhost ops.example.net\n")
             node.sh(f"cat {pem} >/etc/ssl/certs/ca-certificates.crt; mount -t tmpfs -o mode=755 none /usr/local/sbin")
             node.write("/usr/local/sbin/on-lease", PROGRAM)
-            typed = Page("guides/SECURITY.md").block("install -m 0640").replace("ntfy.token", "hook.token")
+            typed = page.block("install -m 0640")
             subprocess.run(node.words(typed), input="sesame\n", text=True, check=True)
-            node.write(NODE_YAML, page.block("hook:"), ">>")
+            node.write(NODE_YAML, textwrap.dedent(page.block("hook:")), ">>")
             node.sh("chmod 755 /usr/local/sbin/on-lease\n" + page.block("systemctl restart"))
             assert_cluster(office.machines)
         leader = wait_for(lambda: office.machines[1].status().get("leader"))

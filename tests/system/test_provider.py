@@ -9,7 +9,7 @@ from dns_servers import add_host
 from https import offer
 from identity_providers import ADDRESS, Glewlwyd
 from lab import run, wait_for
-from office import Page
+from office import Page, example
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -72,7 +72,7 @@ def test_the_guide_has_a_right_section_and_the_check_passes(lab, tmp_path):
     page, node = Page("guides/ACCESS.md"), lab.nodes[1]
     with open(f"{node.folder}/node.yaml") as f:
         rest = f.read().partition("api:")[0]
-    section = textwrap.indent(textwrap.dedent(Page("guides/ACCESS.md").block("sign-in:")), "  ")
+    section = textwrap.indent(example("sign-in.yaml"), "  ")
     (tmp_path / "node.yaml").write_text(rest + Page("guides/OFFLINE-CA.md").block("  https:\n") + section)
     assert "no errors" in run(LEASEHOLD, "settings", "check", str(tmp_path / "node.yaml"))
     assert node.ctl(*page.block("leasehold sign-in check").split()[1:]).count(": ok: ") == 5

@@ -7,7 +7,6 @@ import contextlib
 import json
 import re
 import subprocess
-import textwrap
 import types
 
 import pytest
@@ -16,7 +15,7 @@ from conftest import ask_for_text, network, offline_ca_lab
 from https import offer
 from joining import HOME, NODE_YAML
 from lab import PATIENCE_S, wait_for
-from office import Office, Page, machine, printed, refused
+from office import Office, Page, example, machine, printed, refused
 from openapi import check
 from receiver_servers import MailServer, WebServer, make_tls
 
@@ -64,7 +63,7 @@ def site(office, page):
         assert posted(servers["web"], "ntfy.example.net", "/")[0]["topic"] == "dhcp"
         base = host.sh(f"cat {NODE_YAML}")
         for name, content in FILES.items():
-            typed = Page("guides/SECURITY.md").block("install -m 0640").replace("ntfy.token", name)
+            typed = page.block("install -m 0640").replace("hook.token", name)
             subprocess.run(host.words(typed), input=f"{content}\n", text=True, check=True)
         yield types.SimpleNamespace(host=host, base=base, page=page, **servers)
         assert SECRET not in host.log()
@@ -75,7 +74,7 @@ def use(site, notify):
     for receiver in json.loads(site.host.sh("leasehold notify list --json")):
         site.host.sh(f"leasehold notify remove {receiver['name']}")
     site.host.write(NODE_YAML, site.base + notify)
-    site.host.sh(Page("guides/SECURITY.md").block("leasehold notify test").replace("leasehold notify test", ""))
+    site.host.sh(site.page.block("systemctl restart"))
     assert wait_for(lambda: site.host.status().get("majority") and site.host.status().get("caught_up"))
     for web in (site.web, site.plain_web):
         web.requests.clear()
@@ -142,26 +141,25 @@ def test_slack_and_discord(site):
 
 
 def test_a_receiver_of_node_yaml_is_notified_beside_those_of_the_cluster(site):
-    use(site, textwrap.dedent(Page("guides/SECURITY.md").block("- ntfy:")))
-    site.host.sh(site.page.block("leasehold notify add"))
+    use(site, site.page.block("- ntfy:"))
+    site.host.sh(site.page.block("token-file=ntfy").replace(" token-file=ntfy.token", ""))
     assert sorted(site.host.sh("leasehold notify test").splitlines()) == ["ntfy ntfy.example.net: sent", "phone: sent"]
     assert {r.headers["Authorization"] for r in site.web.requests} == {None, f"Bearer {SECRET}"}
 
 
 def test_a_webhook(site):
     try_recipe(site, "webhook=", "tickets")
-    assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(Page("guides/MONITORING.md").block('"severity"')),
-                                                              f"Bearer {SECRET}")
+    assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(site.page.block('"severity"')), f"Bearer {SECRET}")
 
 
 def test_home_assistant_gets_the_members_that_its_automation_reads(site):
     try_recipe(site, "webhook-url-file=", "home")
     body, _ = posted(site.plain_web, "homeassistant.home.arpa:8123", f"/api/webhook/{SECRET}")
-    assert [body[key] for key in re.findall(r"trigger\.json\.(\w+)", site.page.block("webhook_id"))] == [TITLE, TEXT]
+    assert [body[key] for key in re.findall(r"trigger\.json\.(\w+)", example("home-assistant.yaml"))] == [TITLE, TEXT]
 
 
 def test_apprise(site):
-    site.host.write("/usr/local/bin/leasehold-apprise", site.page.block("exec apprise"))
+    site.host.write("/usr/local/bin/leasehold-apprise", example("leasehold-apprise"))
     site.host.sh("chmod 755 /usr/local/bin/leasehold-apprise")
     use(site, site.page.block("- program:"))
     # Python may need more than the time limit of a program to start on a loaded machine.
@@ -180,7 +178,8 @@ def test_the_heartbeat(site):
 
 
 def test_every_example_was_run(site):
-    site.page.all_used("office: Node 1 is unreachable", "https_proxy")  # see test_notifications.py and test_outbound.py
+    site.page.all_used("office: Node 1 is unreachable", "https_proxy",  # see test_notifications.py and test_outbound.py
+                       "token add prometheus", "scrape_configs", "hook:")  # test_trust.py and test_node_yaml.py
 
 
 def test_the_other_ways_to_a_mail_server_and_its_refusals(site):

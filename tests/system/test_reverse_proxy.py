@@ -1,4 +1,4 @@
-"""Dashboard and API work behind Debian's nginx and Apache: with their default headers, and by the recipes of ACCESS.md."""
+"""Dashboard and API work behind Debian's nginx and Apache: with their default headers, and with the example files."""
 import contextlib
 import pathlib
 import socket
@@ -9,7 +9,7 @@ from browser import Browser
 from https import make_certificate, secure
 from joining import NODE_YAML
 from lab import PATIENCE_S, Inside, wait_for
-from office import Office, Page, machine
+from office import Office, Page, example, machine
 from old_servers import UNPACKED, program, surroundings
 
 NODE, PROXY, DESK, STRANGER = "https://192.168.1.2:8443", "192.168.1.10", "192.168.1.77", "192.168.1.78"
@@ -39,15 +39,15 @@ SSLCertificateKeyFile dhcp1.key
 """
 
 
-def start_proxies(lab, namespace, folder, page):
+def start_proxies(lab, namespace, folder):
     make_certificate(PROXY, folder / "dhcp1.pem", folder / "dhcp1.key")
     temporary = " ".join(f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     modules = "\n".join(f"LoadModule {name}_module {UNPACKED}/lib/apache2/modules/mod_{name}.so"
                         for name in ("mpm_event", "authz_core", "ssl", "proxy", "proxy_http"))
     (folder / "nginx.conf").write_text(NGINX.format(
-        folder=folder, temporary=temporary, recipe=page.block("proxy_pass").replace("/etc/nginx", str(folder)), node=NODE))
+        folder=folder, temporary=temporary, recipe=example("nginx.conf").replace("/etc/nginx", str(folder)), node=NODE))
     (folder / "apache.conf").write_text(
-        APACHE.format(modules=modules, recipe=page.block("ProxyPass").replace("/etc/apache2", str(folder))))
+        APACHE.format(modules=modules, recipe=example("apache.conf").replace("/etc/apache2", str(folder))))
     with open(folder / "log", "ab") as log:
         lab.spawn(namespace, program("nginx"), "-e", "stderr", "-c", folder / "nginx.conf", output=log)
         lab.spawn(namespace, program("apache2"), "-X", "-d", folder, "-f", "apache.conf", output=log,
@@ -63,11 +63,11 @@ def office():
         made.node, made.desk, folder = node, machine(made, 3, DESK), pathlib.Path(proxy.folder)
         made.lab.ip(made.desk.namespace, "address", "add", f"{STRANGER}/24", "dev", "eth0")
         node.sh("leasehold setup --force")
-        node.write(NODE_YAML, textwrap.indent(page.block("proxies:"), "    "), how=">>")
+        node.write(NODE_YAML, textwrap.indent(textwrap.dedent(page.block("proxies:")), "    "), how=">>")
         node.sh(f"cd {folder}; {page.block('leasehold trust')}systemctl restart leasehold")
         made.token, made.pem = node.sh("leasehold token add desk --role admin").strip(), folder / "dhcp1.pem"
         assert wait_for(lambda: node.try_("leasehold settings show") == 0), node.log()
-        start_proxies(made.lab, proxy.namespace, folder, page)
+        start_proxies(made.lab, proxy.namespace, folder)
         yield made
 
 

@@ -64,10 +64,11 @@ def test_the_file_outlasts_a_renewal(office):
 
 
 def test_prometheus_scrapes_every_node(office):
-    page, desk = Page("METRICS.md"), office.desk
+    page, desk = Page("guides/MONITORING.md"), office.desk
     office.first.sh(page.block("token add prometheus"))
     desk.sh(f"mkdir -p /etc/prometheus; cp leasehold.token leasehold.pem {ROOT}/deploy/prometheus/*.yaml /etc/prometheus")
-    recipe = re.sub(r"targets: \[.*?\]", 'targets: ["192.168.1.2:8443", "192.168.1.3:8443"]', page.block("scrape_configs"))
+    recipe = textwrap.dedent(page.block("scrape_configs"))
+    recipe = re.sub(r"targets: \[.*?\]", 'targets: ["192.168.1.2:8443", "192.168.1.3:8443"]', recipe)
     desk.write("/etc/prometheus/prometheus.yml", "global: {scrape_interval: 2s}\n" + recipe)
     prometheus = office.lab.spawn(desk.namespace, *desk.words(
         f"exec {UNPACKED}/bin/prometheus --config.file /etc/prometheus/prometheus.yml --storage.tsdb.path /run/series "
@@ -75,7 +76,6 @@ def test_prometheus_scrapes_every_node(office):
     query = "curl -s --noproxy '*' http://127.0.0.1:9090/api/v1/query?query=leasehold_up || true"
     assert wait_for(lambda: desk.sh(query).count('"instance"') == 2, 4 * PATIENCE_S, 0.5), desk.log()
     prometheus.terminate()
-    page.all_used("http://node/metrics")  # test_docs.py does this
 
 
 def test_a_router_reports_its_prefix_to_the_first_node_that_answers(office):
@@ -111,7 +111,7 @@ def test_a_certificate_of_an_older_version_is_replaced_without_a_gap(office):
     restart(second)
     save_trust(office.first, 3)
     assert reaches(office, "192.168.1.3", "old.pem") and reaches(office, "192.168.1.3")
-    second.sh(Page("guides/UPGRADING.md").block("config/web.pem"))
+    second.sh(f"rm {HOME}/web.pem; systemctl restart leasehold")  # as the changelog of 0.6.0 says
     assert wait_for(lambda: reaches(office, "192.168.1.3")) and not reaches(office, "192.168.1.3", "old.pem")
     assert second.sh(f"cat {HOME}/web.key") == key
     save_trust(office.first, 2)

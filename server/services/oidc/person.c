@@ -8,6 +8,14 @@
 #include "server/services/json/member.h"
 #include "server/services/oidc/author.h"
 
+/*
+ * The groups are a list, one text, or the keys of an object of objects. They come in the ID token,
+ * or in the UserInfo as plain JSON, which may fail if the ID token has them.
+ *
+ * The name loses its control characters, and is cut to 64 bytes. If it looks like another kind of
+ * author, such as "root" or "token grafana", the provider's host name is appended.
+ */
+
 enum { HOST_SHOWN = 32, KEYS_SHOWN = 320 };
 
 /* Returns the claim @name. If there is none, its dots lead into objects: "realm_access.roles". */

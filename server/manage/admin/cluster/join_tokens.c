@@ -239,7 +239,7 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
             call,
             OUTCOME_CONFLICT,
             "this cluster takes no join tokens, because its node.yaml lacks `tls: auto`; next "
-            "step: `leasehold init --join`, or see \"Adopt joining by token\" in UPGRADING.md");
+            "step: `leasehold init --join`, or see \"Adopt joining by token\" in OFFLINE-CA.md");
     }
     if (!check_cluster(call, j, r->replaces) || !choose_role(call, j, r) || !make_room(call, j)) {
         return false;

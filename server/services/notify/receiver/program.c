@@ -9,7 +9,9 @@
 
 #include "server/services/notify/receiver/sending.h"
 
-/* A notification for an operator's program. */
+/* A notification for an operator's program. The last TAIL_SIZE bytes of its standard error go to
+ * the log. After a failure, one line of that, or else of standard output, becomes the error, with
+ * its URLs removed. A program that prints more than OUTPUT_MAX_MB is killed as after a timeout. */
 
 enum { TAIL_SIZE = 16384, OUTPUT_MAX_MB = 16 };
 

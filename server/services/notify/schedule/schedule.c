@@ -1,5 +1,23 @@
 #include "server/services/notify/schedule/schedule.h"
 
+/*
+ * When messages are sent. MONITORING.md has the delays of alerts, and pace.h the rate limits and
+ * the retries after a failure.
+ *
+ * - The end of an alert is sent when it has been gone for a minute. If it returns within two hours,
+ *   its next end waits for 10 minutes, and any later one for 30.
+ * - If an alert returns before its end was sent, it is sent again once it has stayed for as long as
+ *   that end would have waited. A gap counts if it lasts a minute, or longer than the alert's
+ *   delay.
+ * - An alert that is about another node now is sent again after its usual delay. That delay doubles
+ *   with each such message of a node, up to five times, until two hours pass without one.
+ * - Messages with events are 30 seconds apart, which doubles up to 15 minutes while more events
+ *   arrive. Each lists 20 events, and counts the rest.
+ * - If a node fails to deliver a message, the next node tries 30 seconds later.
+ * - A message that may have arrived, as after a timeout, is repeated after 1, 10 and 60 minutes.
+ *   The first node to give up does so for all, and logs event=notify-abandoned.
+ */
+
 /* The low bits of a counter: the last thing that the receiver accepted about the alert. */
 enum known { KNOWN_NOTHING, KNOWN_WARNING, KNOWN_CRITICAL, KNOWN_STATES = 4 };
 
