@@ -34,7 +34,7 @@ FILES = f"""\
 | `{NAME}-linux-ARCH.tar.gz` | the static program, for OpenWrt and other systems |
 | `{NAME}-manual.tar.gz` | the manual, with the files for Prometheus and Grafana. Begin with `QUICKSTART.md` |
 | `{NAME}-ansible.tar.gz` | the role and the playbook for Ansible |
-| `{NAME}-sources.tar` | the sources of the parts under the GPL, LGPL and MPL. Pass it and the next file on with a static program or image |
+| `{NAME}-sources.tar` | the sources of the parts under the GPL, LGPL and MPL. Whoever distributes must pass it on |
 | `{NAME}-relink-ARCH.tar.gz` | the object files, to link the static program with changed libraries by `./link` |
 | `{NAME}-debian12.tar` | the packages of Debian 12 that a build from source needs |
 | `LIBRARIES.txt` | the versions of the libraries in these files, and of the tools that built them |

@@ -194,7 +194,7 @@ def test_a_cluster_is_looked_after(office, operations, backup):
     second.sh(upgrading.block("systemctl stop leasehold"))  # for a newer Debian; its reboot starts the server again
     second.sh("systemctl start leasehold")
     assert wait_for(lambda: serving(office.machines[3], *NODES), 20), second.log()
-    assert wait_for(lambda: second.try_(upgrading.block("leasehold node list\nleasehold verify")) == 0)
+    assert wait_for(lambda: second.try_(upgrading.block("leasehold verify")) == 0)
     troubleshooting.all_used()
     upgrading.all_used("docker compose up")  # tests/install does this
 
