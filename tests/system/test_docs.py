@@ -158,7 +158,7 @@ def test_the_api_is_asked_on_its_socket(office):
     page, first = Page("API.md"), office.machines[1]
     assert json.loads(first.sh(page.block("/run/leasehold/api.sock http://node/v1/status")))["cluster"] == "office"
     assert "leasehold_up{" in first.sh(Page("METRICS.md").block("http://node/metrics"))
-    page.all_used()
+    page.all_used("service-address")  # test_trust.py does this
 
 
 def test_another_server_is_left_behind(office):

@@ -101,7 +101,7 @@ def test_a_client_of_keas_api_has_one_url(office):
     for address in (SERVICE, "192.168.1.2", "192.168.1.3"):
         words = signed_in(address, str(pathlib.Path(office.folder, "leasehold.pem")), token)
         assert wait_for(lambda w=words: kea_shell(office.desk.namespace, w, "subnet4-list"), 2 * PATIENCE_S), address
-    page.all_used()
+    page.all_used("http://node/v1/status")  # test_docs.py does this
 
 
 def test_a_certificate_of_an_older_version_is_replaced_without_a_gap(office):
