@@ -80,6 +80,12 @@ def test_a_daily_backup_brings_every_secret_back_with_its_passphrase_and_none_wi
         node.stop()
         node.start()
         backup = shutil.copy(daily_backup(data), tmp_path)
+        for said in (snapshot("save", tmp_path / "saved", "--socket", node.socket), snapshot("inspect", backup)):
+            assert "encrypted with your passphrase: accounts" in said and "missing" not in said, said
+        node.stop()
+        shutil.rmtree(data)
+        assert "missing, because you gave no passphrase: accounts" in snapshot("restore", backup, *config)
+        node.start()
 
         def restore(*words):
             node.stop()

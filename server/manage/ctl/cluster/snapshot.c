@@ -136,7 +136,7 @@ static int print_head(const struct ctl_line *line, const struct ctl_snapshot *s,
         instant_format(head->shown_time, at),
         digest_format(head->digest, digest),
         n);
-    snapshot_secrets_print(s);
+    snapshot_secrets_print(s, false);
     return CTL_DONE;
 }
 
@@ -307,7 +307,7 @@ static int print_restored(
         (unsigned long long)cluster_id,
         node->n_members);
     print_age(saved_at, age.value);
-    snapshot_secrets_print(s);
+    snapshot_secrets_print(s, true);
     (void)puts(
         line->values[CTL_OPTION_CONFIG] == NULL
             ? "next: add the other nodes with leasehold node invite"

@@ -176,16 +176,22 @@ json_t *snapshot_secrets_describe(const struct ctl_snapshot *s, json_t *object)
     return object;
 }
 
-void snapshot_secrets_print(const struct ctl_snapshot *s)
+static const char *unopened_text(const struct ctl_snapshot *s, bool is_restored)
+{
+    if (!is_sealed(s)) {
+        return "missing: " SECRETS_TEXT "\nlater backups have them if you run: " SET_COMMAND;
+    }
+    return is_restored ? "missing, because you gave no passphrase: " SECRETS_TEXT
+                       : "encrypted with your passphrase: " SECRETS_TEXT;
+}
+
+void snapshot_secrets_print(const struct ctl_snapshot *s, bool is_restored)
 {
     if (s->n_damaged > 0) {
         (void)printf("damaged rows: %u; a restore loses at most that much history\n", s->n_damaged);
     }
     if (!s->is_unsealed) {
-        (void)puts(
-            is_sealed(s) ? "missing without its passphrase: " SECRETS_TEXT
-                         : "missing: " SECRETS_TEXT
-                           "\nlater backups have them if you run: " SET_COMMAND);
+        (void)puts(unopened_text(s, is_restored));
         return;
     }
 

@@ -18,8 +18,8 @@ int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, b
  * are `missing`, and the number of its `damaged_rows`. */
 json_t *snapshot_secrets_describe(const struct ctl_snapshot *s, json_t *object);
 
-/* Prints the same. */
-void snapshot_secrets_print(const struct ctl_snapshot *s);
+/* Prints the same. Secrets that stay encrypted count as missing only if @is_restored. */
+void snapshot_secrets_print(const struct ctl_snapshot *s, bool is_restored);
 
 bool snapshot_secrets_have_account(const struct ctl_snapshot *s);
 
