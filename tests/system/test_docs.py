@@ -112,7 +112,10 @@ def test_a_vlan_needs_an_interface_and_the_settings_alone(office, operations):
     first.sh("leasehold settings edit")
     assert wait_for(lambda: len(status(first)["networks"]) == 2 and serving(first, *NODES)), first.log()
     client = RawClient(office.lab, office.lab.add_client("vlan", "02:00:00:00:40:01", "vlan"))
-    assert client.obtain().type == ACK and client.address.startswith("10.40.0.")
+    client.extra = [(55, bytes([3, 6]))]  # it asks for a gateway and DNS servers
+    reply = client.obtain()
+    assert reply.type == ACK and client.address.startswith("10.40.0.")
+    assert (reply.options.get(3), reply.options.get(6)) == (bytes([10, 40, 0, 1]), bytes([192, 168, 1, 1]))
     client.close()
     first.sh("leasehold settings apply network.yaml")
 
@@ -183,7 +186,8 @@ def test_a_cluster_is_looked_after(office, operations, backup):
     second = office.machines[2]
     troubleshooting, upgrading = Page("guides/TROUBLESHOOTING.md"), Page("guides/UPGRADING.md")
     assert wait_for(lambda: second.try_(operations.block("leasehold verify")) == 0)
-    second.sh(troubleshooting.block("leasehold probe"))
+    assert "offers an address" in second.sh(troubleshooting.block("leasehold probe"))
+    assert "192.168.1.10" in second.sh(troubleshooting.block("leasehold who"))
     shown = second.sh(backup.block("leasehold snapshot inspect"))
     assert shown.count("cluster office") == 2, shown
     second.sh(f"mkdir -p /etc/systemd/system; cp {ROOT}/deploy/leasehold-backup.* /etc/systemd/system")
