@@ -16,6 +16,11 @@
  * SHARE_MS after the set of voters changed or the node started: until then, other nodes may still
  * use other shares, or may have been granted some of its addresses. It takes effect at once if all
  * others report that neither is the case, as they do when all have started together.
+ *
+ * Shares follow the voters in the log, on which all nodes agree, and not the nodes that serve at
+ * the moment. Searching the other nodes' shares from different ends would still offer the last
+ * addresses twice. A claim does not name its client, so if several nodes answer a returning client,
+ * only one offers it its previous address.
  */
 enum {
     GONE_MS = 3000,   /* twice as long as a node keeps serving without quorum */

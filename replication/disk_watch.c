@@ -6,6 +6,12 @@
  * It resumes once its disk has worked for a while. It stays ready if no other node can take over,
  * since shared storage may hang for all servers at once. It also keeps the clients that no other
  * node can serve (last_resort.c).
+ *
+ * A dying disk or an unreachable SAN often reports no error: a write just never completes. So each
+ * node times its writes. A disk counts as hung after a second only if a majority has stored the
+ * same entry, so that storage which is slow for all nodes does not move the leadership around. The
+ * node then drops every message that needs a write, because the event loop writes term and vote
+ * itself, and could no longer report the problem.
  */
 enum {
     DISK_HANGS_MS = 100, /* gives a process that was paused time to finish its write */

@@ -6,6 +6,8 @@
  *
  * It decides from an old state, so some of its offers are refused and some of its options are out
  * of date. That is safe, because the leader checks each Bind, and a majority stores it.
+ *
+ * A drained node is no last resort, because an operator has told it to be silent.
  */
 
 /* Reports one family of a network as closed if a healthy node serves it. Returns whether this node

@@ -12,6 +12,11 @@
 #include "base/writer.h"
 #include "replication/dir_file.h"
 
+/*
+ * The file is replaced as a whole, because a torn append could not be told from a file that has
+ * lost its end.
+ */
+
 static const uint64_t magic = UINT64_C(0x4c484c4f414e5331); /* "LHLOANS1" */
 
 enum { HEAD_SIZE = 24, CHECKSUM_SIZE = 8 };

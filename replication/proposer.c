@@ -11,6 +11,10 @@
  * at most WINDOW_ENTRIES entries in flight. If an entry is lost with the leadership, its commands
  * are retried by the nodes that proposed them. They keep their sequence numbers, and the store
  * applies each number only once (thesis 6.3).
+ *
+ * An entry costs a write and a message however small it is, so the commands of one loop iteration
+ * share one entry. Each command has its own identity and result, so it can be retried after a
+ * leader change, and its refusal does not affect the others.
  */
 enum {
     COMMAND_OVERHEAD = 8, /* tag and length of a command within an encoded batch */

@@ -18,6 +18,14 @@
  * A peer's memory is as old as the last message, or as its file `reached` if it has restarted too.
  * So the peer adds what its own disk proves: its term and the end of its log. A starting node votes
  * for nobody until all others have reported, or until it may campaign itself.
+ *
+ * Even an only voter waits for its peers' reports, because its image may date from before the
+ * cluster grew. docs/internals/PROTOCOL.md has the limits. Three other ways do not work:
+ * - Rejoining as a new member needs a majority without the node, and there is none if all hosts
+ *   were restored to different moments.
+ * - Persisting the peers' positions with each entry adds a disk write to each lease.
+ * - If each node reported its own last index to a starting node, those entries might be on one disk
+ *   only. If that disk failed, two healthy nodes would wait for them for ever.
  */
 enum {
     FRESH_MS = 120000,    /* a log this young is not taken for an old image */

@@ -4,6 +4,13 @@
 
 #include "base/check.h"
 
+/*
+ * A member is judged by its progress too, because a path MTU black hole passes status messages but
+ * not log entries. The size of the lag does not reveal this: a busy node is briefly thousands of
+ * entries behind, and a stuck one may be forty behind for ever. So a member is stalled when it
+ * misses a moving target for ten seconds.
+ */
+
 static void set_address(struct member *m, const char address[MEMBER_ADDRESS_MAX])
 {
     char host[IP4_TEXT_MAX] = "";

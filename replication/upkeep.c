@@ -13,8 +13,17 @@
 #include "storage/store_names.h"
 #include "storage/store_tokens.h"
 
-/* The replica's periodic work: status messages, timeouts of proposals, timestamps of entries, lease
- * expiry, registering this node in the log, and tracking the leader. */
+/*
+ * The replica's periodic work: status messages, timeouts of proposals, timestamps of entries, lease
+ * expiry, registering this node in the log, and tracking the leader.
+ *
+ * Expire lists its addresses, because with "expire up to n rows" the nodes could choose different
+ * rows. The leader's scan may lag by half a minute, but expiring late is safe.
+ *
+ * A cluster at rest writes an entry only every ten minutes, because an entry of 100 bytes costs a
+ * disk tens of kilobytes, and no proof depends on the interval. Without any entry and without NTP,
+ * a restart would lose the whole time at rest, and expired leases would stay held that much longer.
+ */
 enum {
     NODE_RETRY_MS = 1000,
     RECENT_ENTRY_MS = 60000, /* the age of the last entry, where that matters */

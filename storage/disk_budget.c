@@ -5,6 +5,13 @@
 #include "storage/store6.h"
 #include "storage/store_space.h"
 
+/*
+ * The smallest segment must hold the largest append, which is 1 MB. The smallest log is no smaller
+ * because each snapshot delays some answers. The unit does not follow the request rate, since a
+ * burst of renewals must not fill a small disk. Nor is it a setting, which would make two modes to
+ * test.
+ */
+
 enum {
     SEGMENT_HEADS = 64 << 10, /* a unit of entries fits into a segment with their headers */
     SEGMENTS_AHEAD = 3,

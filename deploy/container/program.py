@@ -1,4 +1,16 @@
-"""Builds the static program, its unit tests, and the archive that it comes in."""
+"""Builds the static program, its unit tests, and the archive that it comes in.
+
+The package uses shared libraries, so that it gets Debian's security updates, and resolves names as its host does. It is
+linked against those of Debian 12, so one file installs on Debian 12 and 13, whichever machine has built it.
+
+For an image, a bundle of these libraries would have 27 MB on amd64 before the shell and the vendor lists, and would need its
+loader at a fixed path. So images get a static program, from the libraries of Debian 13, whose time has 64 bits on every
+architecture. The cost is a new build for each security update of a library.
+
+Only libcurl, and OpenSSL for armel, are compiled from Debian's sources. Compiling GnuTLS too would take minutes for each
+architecture; instead its symbols are adapted, and the build fails if two libraries define one name. There is no armhf build,
+because some current routers run only ARMv5 code.
+"""
 import email.utils
 import gzip
 import io

@@ -10,6 +10,11 @@
  * followers, and results that advance no commit. Urgent entries carry a new commit index only once
  * in that time. An entry that the fastest followers have not committed within STALL_MS is sent to
  * the others at once. To Raft this looks like a slower network that preserves order.
+ *
+ * At 1000 leases a second, most CPU time would otherwise go into wake-ups. In return a follower may
+ * apply a lease 40 ms after its client has it, so it treats the address as on offer meanwhile.
+ * Letting one node answer all clients at low load would not help, since the others receive every
+ * broadcast anyway.
  */
 enum {
     STALL_MS = 2,

@@ -17,6 +17,12 @@
 #include "base/writer.h"
 #include "replication/dir_file.h"
 
+/*
+ * The two copies are overwritten in place, because replacing a file commits the journal twice.
+ * After new leases the file cannot be written less often: its ten seconds are part of the guarantee
+ * (docs/internals/PROTOCOL.md, Rollbacks).
+ */
+
 static const char head[] = "format=1\n";
 
 /* ---- Format: `owed` for this node, then `last` and `before` for each peer */

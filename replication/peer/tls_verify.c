@@ -6,7 +6,22 @@
 #include "replication/peer/tls_certificate.h"
 #include "replication/peer/tls_state.h"
 
-/* Peer TLS: decides whether a peer is trusted, by the CA or the roster, or is a guest. */
+/*
+ * Peer TLS: decides whether a peer is trusted, by the CA or the roster, or is a guest.
+ *
+ * Access to the peer port is enough to assign addresses, so it requires mutual TLS. A certificate
+ * names its node by a URI, because host names and addresses change. OpenSSL is used because it
+ * comes with libcurl anyway, and works on memory buffers, which suits fuzzing.
+ *
+ * Dates must not cause a DHCP outage. A stale CRL is still used, and notBefore is checked against
+ * the later of the clock and the last log entry, because clocks may start in the past while the NTP
+ * server waits for a lease. notAfter is checked against the clock alone, or one entry from the far
+ * future would expire all certificates for ever.
+ *
+ * An offline CA issues all certificates on one day, and their expiry would take the whole cluster
+ * down. So a node keeps accepting a peer's known key, and only revocation or a new key stops a
+ * stolen one. Accepting any expired certificate of a member would revive replaced keys.
+ */
 
 /* Anyone can be a guest, and could choose a key whose signatures are slow to verify. */
 enum { GUEST_KEY_BITS = 256 };

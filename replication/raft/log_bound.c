@@ -1,5 +1,11 @@
 #include "replication/raft/log_bound.h"
 
+/*
+ * With a fixed interval between snapshots, a million leases would double the CPU cost of a lease.
+ * The growing interval costs a long log in memory (long_log.h). If the log were compacted without
+ * writing every snapshot, a follower that was away for seconds would need a new snapshot.
+ */
+
 static uint64_t least(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;

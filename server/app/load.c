@@ -2,7 +2,13 @@
 #include "server/app/process.h"
 #include "server/app/state.h"
 
-/* Adapts the event loop to peak load: drains the backlog, and switches huge pages on and off. */
+/*
+ * Adapts the event loop to peak load: drains the backlog, and switches huge pages on and off.
+ *
+ * Zeroing a huge page stalls the loop for milliseconds, so new ones are taken only during startup
+ * and under load. Touching a cold page is expensive in a VM too, which is why a message consults
+ * few tables.
+ */
 enum { BACKLOG_STEP_MS = 1 };
 
 int app_load_open(struct app *a)

@@ -13,7 +13,14 @@
 #include "server/config/node_home.h"
 #include "server/dhcp/io/port_holder.h"
 
-/* The capabilities that a node keeps (docs/internals/THREATS.md). */
+/*
+ * The capabilities that a node keeps (docs/internals/THREATS.md).
+ *
+ * RouterOS and OpenWrt start the server as root and have no other user for it, so it limits itself.
+ * A witness drops its capabilities here too, because a drop-in for the systemd unit would stay
+ * behind when the host becomes a server. The bounding set is left alone, because the kernel refuses
+ * to run a program with file capabilities outside that set, which a hook may call.
+ */
 
 /* @endpoint is like "10.0.0.1:443", or empty. */
 static bool has_low_port(struct bytes endpoint)

@@ -19,6 +19,10 @@
  * switches to it, in a process that libraft has not been used in. The request is passed in the
  * environment and not in a file, so that a kill ends it: by the next start, the operator's word
  * that the other nodes are off may no longer be true.
+ *
+ * `leasehold recover` is a request to the running node, because only that node knows whether a
+ * majority can be reached. The process restarts by execve(), so the command works alike under
+ * systemd, in a container and by hand.
  */
 static const char variable[] = "LEASEHOLD_RECOVERING"; /* its value is "PID+ALONE_MS AUTHOR" */
 

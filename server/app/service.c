@@ -5,6 +5,20 @@
 
 #include "base/own.h"
 
+/*
+ * A killed process leaves its addresses configured, and the kernel keeps answering ARP. So the
+ * service address has a lifetime of three seconds, and is refreshed every second. Two hosts may
+ * answer for that long, so the new holder repeats its gratuitous ARP for five seconds. VRRP is not
+ * used, because it would be a second failure detector, and has no notion of quorum.
+ *
+ * Two nodes can both have quorum without hearing each other, but they always share a peer, which
+ * passes on their status. This indirect status settles who has the service address, and never
+ * counts towards quorum. The order of answering ignores it: after such a cut the clients are often
+ * on either side, and a second OFFER costs less than waiting. The leader cannot choose the holder
+ * instead, because it may be a witness, which sees no link. A node of version 0.4 neither asks nor
+ * passes on, so a newer node leaves the address to it.
+ */
+
 /* When to announce the address after taking it. Repeated because packets get lost, and because a
  * killed node's kernel may answer for the address until its lifetime ends. */
 static const int64_t announce_after_ms[] = { 0, 100, 300, 1000, 2000, 3000, 5000 };

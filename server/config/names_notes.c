@@ -5,6 +5,12 @@
 
 #include "base/own.h"
 
+/*
+ * `settings check` queries a resolver only with `--ask`, since a query from a laptop or a pipeline
+ * leaks an internal zone name. The warning about public domains uses a short list of private ones,
+ * because the public list changes monthly.
+ */
+
 enum { LOOPBACK = 127 };
 
 /* Top-level domains that will never be public: RFC 6761, and those reserved by ICANN or long used

@@ -12,6 +12,13 @@
 #include "server/config/value_hints.h"
 #include "server/config/yaml_error.h"
 
+/*
+ * One run must report every error with line, column and a suggestion, and untrusted input needs
+ * limits on nesting, aliases and size. So this is built on libyaml, and not on libcyaml, which
+ * stops at the first error and follows aliases. The descriptions of the keys are apart from the
+ * parser's tables, in keys.def, because the manual needs them in another order.
+ */
+
 enum { QUOTE_MAX = 64 };
 
 void walk_problem(struct walk *w, const yaml_node_t *node, const char *format, ...)

@@ -16,6 +16,14 @@
 #include "storage/db/overlay.h"
 #include "storage/db/query_heap.h"
 
+/*
+ * A new SQLite connection parses all views, which costs far more than the queries of a status. So a
+ * node keeps one idle connection, with its 16 latest statements. It has the same limits and the
+ * same guard of secrets as any other, and between queries it has no transaction and no cached
+ * pages. A query that finds it in use opens its own, so a long list never delays a status or a
+ * hook.
+ */
+
 enum {
     PROGRESS_STEPS = 100, /* VDBE instructions between two deadline checks */
     VALUE_MAX = 16 * 1024 * 1024,

@@ -4,6 +4,25 @@
 #include "base/ip4.h"
 #include "storage/lease/lease.h"
 
+/*
+ * SQLite's own functions need about 14 000 instructions to format a MAC address. Storing both texts
+ * adds 30 bytes to a row, and under 2 % to the bytes that a renewal writes, because disks write
+ * whole pages.
+ *
+ * The other texts are virtual columns. If it were stored, a client identifier or DUID would let a
+ * client triple the size of its row, and an upgrade would have to rewrite all events. A virtual
+ * column costs nothing until a query reads it, provided that the writing connection does not know
+ * it: otherwise even a formula that is skipped makes a row 30 % dearer to write. But a temporary
+ * index of it contains all columns of its table. The planner's row estimates are fixed in the
+ * schema, so no node needs ANALYZE.
+ *
+ * The view of the history is a union of ended and running leases, which SQLite copies for a `left
+ * join` or a `group by`. Outer joins in the place of the union avoid the copy, but then SQLite
+ * scans the history for each row of a table to its left. A narrower copy saves less than a third,
+ * and slows other joins: the temporary index of a million rows alone takes 3 s. SQLite 3.46 needs
+ * that index too.
+ */
+
 static void ip_text(sqlite3_context *context, int n_arguments, sqlite3_value **arguments)
 {
     const struct ip4 address = ip4_of((uint32_t)sqlite3_value_int64(arguments[0]));

@@ -1,5 +1,13 @@
 #include "storage/lease6/registration.h"
 
+/*
+ * A registered address is not a lease. Anyone on a link can register any address of it, and that
+ * may lie inside a delegated prefix, whereas leases never overlap. So the rules for leases and
+ * holds do not read the registrations; only the choice of a free address does. They raise no lease
+ * events, and neither leasequery nor Kea's API reports them, because routers and scripts grant
+ * access by what these report.
+ */
+
 /* A retransmission counts its lifetime down in whole seconds, and so names about the same end. */
 enum { SAME_END_MS = 3000 };
 

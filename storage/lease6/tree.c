@@ -2,6 +2,12 @@
 
 #include "base/check.h"
 
+/*
+ * A trie lists the rows in order, which counts per length or bitmaps per pool would not. Counting
+ * the reservations in each pool would be slow, so the status may overstate `free`. It is always 0
+ * when nothing can be assigned.
+ */
+
 enum {
     NO_GAP = UINT8_MAX,
     DEPTH_MAX = IP6_BITS + 2,

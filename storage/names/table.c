@@ -9,6 +9,13 @@
 #include "storage/lease/row_index.h"
 #include "storage/lease/slots.h"
 
+/*
+ * Names have a table of their own, because a reservation has a name without a lease, a pending
+ * removal outlives its lease, and SQL cannot compute a label. A name that the DNS server has
+ * refused is not tried again until the lease ends or the client changes it, because each attempt
+ * would remove the numbered name.
+ */
+
 struct entry {
     struct name_numbers numbers;
     uint32_t next, previous; /* queue of pending DDNS updates; 0: none */

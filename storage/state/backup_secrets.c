@@ -5,6 +5,12 @@
 #include "storage/state/image_tables.h"
 #include "storage/store_accounts.h"
 
+/*
+ * Only the secrets of a backup are sealed, because a forgotten passphrase must not cost the leases
+ * and settings. The cluster keeps the derived key as one of its secrets, so nobody types anything
+ * for a backup. A public key would gain little, since each node has the secrets themselves.
+ */
+
 const struct backup_key *backup_secrets_key(const struct store *s)
 {
     const struct cluster_secret *row = store_secret(s, BACKUP_KEY_KIND, BACKUP_KEY_NAME);

@@ -2,6 +2,13 @@
 
 #include "storage/state/state.h"
 
+/*
+ * To notice readers in other processes, the node takes a file lease on leases.db-shm
+ * (storage/db/oplock.h). Other ways to spare flash memory do not work. With checkpoints that are
+ * not synced, or the database in RAM, every power cut would need a rebuild. With log blocks of 512
+ * bytes the kernel would count fewer bytes, but flash memory programs whole pages.
+ */
+
 /* Renewals are followed by NTP's confirmation of their time, and by the progress of hooks. */
 void deferral_note_command(struct deferral *d, enum command_kind kind)
 {

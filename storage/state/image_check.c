@@ -7,6 +7,9 @@
 /*
  * The trial restore of a backup, into a database in memory. The first pass loads the small tables.
  * The second inserts the large ones piece by piece, adds each piece to the digest, and deletes it.
+ *
+ * A trial restore into a file would write the whole database to flash each day, and need its space
+ * twice.
  */
 enum { PIECE_BYTES = 256 * 1024 };
 

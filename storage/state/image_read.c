@@ -10,7 +10,12 @@
 #include "storage/state/image_form.h"
 #include "storage/state/levels.h"
 
-/* Streaming reader of the snapshot format (image.h). Treats its input as untrusted. */
+/*
+ * Streaming reader of the snapshot format (image.h). Treats its input as untrusted.
+ *
+ * Rows that the schema refuses are repaired when a snapshot is read. That costs a sound snapshot
+ * nothing, and also opens those that older versions have made from a damaged database.
+ */
 
 enum {
     WINDOW_LOG_MAX = 23, /* a hostile frame may not ask for more than 8 MB */

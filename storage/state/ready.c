@@ -9,7 +9,15 @@
 #include "storage/settings/reservation_rules.h"
 #include "storage/state/state.h"
 
-/* Settings that a worker thread decodes and validates before their log entry is applied. */
+/*
+ * Settings that a worker thread decodes and validates before their log entry is applied.
+ *
+ * Decoding, checking and storing 30 000 reservations at once would stall the loop for a third of a
+ * second. So the worker decodes them, and the loop does the rest in steps. This is only a cache: if
+ * the input has changed, apply does the work itself. The entry cannot be applied late, because
+ * later entries depend on it, and no other thread can write the rows, because SQLite allows one
+ * writer.
+ */
 
 enum { COMPARE_STEP = 1000 }; /* operators' reservations per step */
 

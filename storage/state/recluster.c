@@ -13,6 +13,14 @@
 #include "storage/state/restored_spares.h"
 #include "storage/state/state.h"
 
+/*
+ * The snapshot of a stopped node includes entries that may be uncommitted, because blocking an
+ * address for a while is better than losing a lease. The holds are extended here, because a rule in
+ * apply would need a feature level that an old backup lacks. That change is part of the new
+ * cluster's id, so a member that was restored differently is refused. Holds are extended by the
+ * times of the pool and not of every class, or one class with long leases would block all pools.
+ */
+
 int store_image_read(struct bytes image, struct store_image *ret_image)
 {
     struct image_reader *from = NULL;

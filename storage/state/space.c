@@ -8,7 +8,19 @@
 #include "storage/disk_free.h"
 #include "storage/store_space.h"
 
-/* What a node does by itself to give disk space back, or to need less of it (store_space.h). */
+/*
+ * What a node does by itself to give disk space back, or to need less of it (store_space.h).
+ *
+ * History is deleted before the service stops (replication/pruning.c), because equal disks fill at
+ * the same moment, so a reserve alone would stop all nodes together. One full disk must not erase
+ * the audit log of the whole cluster, so that is pruned only for a majority. Without quorum a node
+ * can delete only its lease history, which no command reads and the digest does not cover.
+ *
+ * The reserve does not include the size of the database, or a node would stop serving for a
+ * snapshot that it may never need. So a snapshot is installed in one transaction only if the disk
+ * has ample room. Otherwise it is committed in pieces, without the row of `meta`, and a start
+ * rebuilds such a database.
+ */
 enum {
     SHRINK_PAGES = 256, /* per call; moving them takes about a millisecond */
     SHED_ROWS = 256,    /* deleted between two measurements */

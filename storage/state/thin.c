@@ -2,6 +2,12 @@
 
 #include "base/check.h"
 
+/*
+ * If the oldest rows went first, one busy client would push out the only warning of a rogue server.
+ * In the lease history each client is a group. A list of important kinds would not do, because any
+ * kind can become frequent.
+ */
+
 enum { SLOTS = 2 * THIN_MAX, RANK_MAX = THIN_MAX };
 
 /* Returns the hash slot of @group. It holds the 1-based index of the group's last visited row, or

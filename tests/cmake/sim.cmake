@@ -33,7 +33,7 @@ foreach(function clock_latest event_store_put getrandom guard_new headroom_is_su
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
 endforeach()
 
-# The scenarios; docs/internals/TESTING.md describes them.
+# The scenarios; leasehold-sim --help lists them, and their headers in tests/sim describe them.
 sim_test(cluster 20 SHORT)
 sim_test(growth 2 --nodes 1)
 sim_test(images 4 SANITIZED --images)

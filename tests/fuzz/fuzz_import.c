@@ -11,6 +11,8 @@
  * Fuzzes the import of other servers' configurations; the first byte selects the format. A
  * successful import must give YAML that our parser can read, though values may be invalid. For Kea
  * and dhcpd a form feed starts another file, and the IPv6 part is exported again.
+ *
+ * FUZZ_ONLY=4 fixes the format to the fifth in server/import/import.c.
  */
 static struct bytes cut_files(struct bytes all, struct import_options *options)
 {

@@ -29,6 +29,8 @@
  * - 1: an unknown TLS client, in parts with a byte of length each: its ALPN list, and the
  *   URI of each certificate that it forges. After the first, an empty URI stands for the member's
  *   certificate. The client never counts as a node.
+ *
+ * FUZZ_ONLY=0 or FUZZ_ONLY=1 fixes that byte. The second kind of input is far slower.
  */
 #define CLAIMED_ADDRESS "10.0.0.4:6767"
 

@@ -5,8 +5,12 @@
 #include "proto/command.h"
 #include "server/import/import.h"
 
-/* Fuzzes the parsers of other servers' lease files; the first byte selects the format. Each lease
- * must fit into a command, and the addresses must be unique and sorted, IPv4 first. */
+/*
+ * Fuzzes the parsers of other servers' lease files; the first byte selects the format. Each lease
+ * must fit into a command, and the addresses must be unique and sorted, IPv4 first.
+ *
+ * FUZZ_ONLY fixes the format, as in fuzz_import.c.
+ */
 static void check_lease6(const struct plan_lease *l)
 {
     struct command c = {

@@ -7,6 +7,8 @@
  * Fuzzes the DHCPv6 wire format: a datagram is parsed, classified and answered. Each IA gets the
  * leases that it lists, and each option is a candidate for the reply. The MTU is derived from the
  * xid.
+ *
+ * Run it with -max_len=4096.
  */
 enum { CANDIDATES_MAX = 64 };
 

@@ -14,6 +14,8 @@
  *
  * An answer is a whole HTTP response, which repeats at most the host and port of the request. Input
  * without an answer reaches GnuTLS unchanged. All that is not TLS is counted.
+ *
+ * Run it with -max_len=9000.
  */
 enum { INPUT_MAX = 16384, ANSWER_MAX = 1024, TLS_HANDSHAKE = 22 };
 

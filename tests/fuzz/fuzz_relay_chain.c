@@ -5,6 +5,8 @@
 /*
  * Fuzzes nested Relay-forward messages: parsing, building the Relay-reply, and the form stored with
  * a lease. An input that is no Relay-forward is a recipe for one, since random octets seldom nest.
+ *
+ * Run it with -max_len=4096.
  */
 static struct relay_chain came, again;
 

@@ -12,6 +12,11 @@
 #include "sim/serve.h"
 #include "storage/state/hold_pool.h"
 
+/*
+ * This check covers faults, which the plain server (plain.h) does not know. It takes former holds
+ * from the log, so component.hold_waits tests their lengths.
+ */
+
 enum {
     LOOK_MS = 250,
     PATIENCE_MS = 5000,

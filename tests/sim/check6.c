@@ -13,6 +13,11 @@
 #include "storage/state/lineage.h"
 #include "storage/store6.h"
 
+/*
+ * A lifetime may exceed its hold only by the time that no node can know: a pause of its host, and
+ * the transit of the reply.
+ */
+
 enum {
     ROWS_MAX = 512,
     GRANTS = 4096,   /* more than are made during one hold time */

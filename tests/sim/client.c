@@ -19,6 +19,11 @@
 #include "sim/serve.h"
 #include "sim/week.h"
 
+/*
+ * There are one to three clients for each address. Some reboot with an address that they have
+ * released, and one in eight shares its client identifier, if the oldest version can handle that.
+ */
+
 enum { TRIES_MAX = 4, REST_MS = 1000 };
 
 struct timer {

@@ -17,6 +17,28 @@
 #include "sim/sides.h"
 #include "storage/store_holds.h"
 
+/*
+ * The acts, which --acts can choose:
+ * - roam: clients change sides. commute: they release or decline, and ask anew. visit: they leave,
+ *   and return as new clients. stray: they drop a spare address for one from the majority.
+ * - revoke: the operator deletes many leases. settings: he changes lease time, headroom and
+ *   `spare`. mode: he switches between `serve` and `renew`.
+ * - crash: a node is killed. stop: it stops cleanly. off: it is declared off. remove: it is
+ *   removed, and runs on. pause: it is paused.
+ * - leak: the cut works one way. flap: it returns just as a node records a lease. blink: it lifts
+ *   just long enough for a restarted node to sign on. glimpse: it lifts just long enough for a node
+ *   to learn that it is away.
+ * - clock: a wall clock is wrong. outage: all nodes but those of the branch lose power.
+ *
+ * These need --pair:
+ * - power: a node loses its power and its database. strike: that happens just when its run changes,
+ *   or when a spare address is recorded.
+ * - file: the file `loans` is lost. disk: the disk is full, failing or slow. image: it is rolled
+ *   back where the partner can tell.
+ * - key: `pair-serves-alone` is removed or set. voters: a third node joins, and votes or stands by.
+ *   replace: the partner is replaced.
+ */
+
 /* Multiplied by world.scale. All but the first two are upper limits. */
 enum {
     RUN_MS = 170000,

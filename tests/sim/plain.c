@@ -3,6 +3,16 @@
 #include <stdio.h>
 #include <string.h>
 
+/*
+ * The model makes three allowances:
+ * - An address is free ten seconds after its lease, for the drift of clocks.
+ * - Clients that ask at once may be served in any order. If one asks just as an address comes free,
+ *   one node may refuse it and another serve it.
+ * - When an IPv4 pool has almost no unused addresses and a client asks again, several nodes may
+ *   each set a free address aside for it. The last clients of the free addresses are then not owed
+ *   theirs, and the offers that it does not choose stay open for five seconds.
+ */
+
 enum {
     WAIT_MAX_MS = 4000,
     DRIFT_MS = 10000,

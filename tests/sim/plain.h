@@ -14,7 +14,7 @@
  * - It gets another address than its reserved one or its last one, although that is free.
  * - It gets the last address of another client, although some have never been used.
  *
- * docs/internals/TESTING.md lists its allowances. An address or prefix is just a text here.
+ * plain.c lists its allowances. An address or prefix is just a text here.
  */
 enum plain_pool { PLAIN_IPV4, PLAIN_FEW6, PLAIN_MANY6, PLAIN_PREFIXES, PLAIN_POOLS };
 

@@ -12,6 +12,10 @@
 #include "sim/sides.h"
 #include "storage/store6.h"
 
+/*
+ * With --pair, the power of both nodes is cut.
+ */
+
 /* The steps, in seconds from the start. */
 enum {
     FLOORS_S = 5,

@@ -17,6 +17,13 @@
 #include "sim/node_parts.h"
 #include "storage/db/query.h"
 
+/*
+ * For 1000 random addresses and moments, the history must name the client and port of the last ACK,
+ * or nobody if no lease was running. The check allows for the limits that docs/SQL.md names: a
+ * request whose reply was late may count, and the row of a recorded loan may end late. No client
+ * changes its port while two nodes run and one has loans to record.
+ */
+
 enum {
     STEP_MS = 5 * 60000,
     HOUR = 12, /* steps */

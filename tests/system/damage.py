@@ -4,6 +4,11 @@
 A trial kills a node, flips a bit of one file, zeroes a page of it, cuts it or deletes it, and starts the node again. With
 a sound peer, clients must be served throughout, and only a lost identity, key or node.yaml may need the owner. A single
 node must serve or show the set-up page, whose way with its own database is then taken. No lease may be lost.
+
+A single node shows that page after damage to the segments and snapshots of its log. Any node may show it after damage to
+`identity` or node.yaml, and a member of a larger cluster after damage to node.key. The trials are kills, so a single node's
+database has every lease; after a power cut it may lack the last ones. A node that loses its loans three times within an
+hour gets no more spare addresses in that hour.
 """
 import argparse
 import collections

@@ -1,4 +1,8 @@
-"""The day the certificates end: nodes that know each other's keys go on, and say so wherever one looks."""
+"""The day the certificates end: nodes that know each other's keys go on, and say so wherever one looks.
+
+Failures that are detected:
+- A certificate that expires in 14 days, or has expired: by the node and the others, within 60 s.
+"""
 import os
 import signal
 import ssl

@@ -1,6 +1,8 @@
 """The package on each release of Debian, and a cluster whose machines go from one release to the next, one at a time.
 
 The package is the file that is released: nothing is built for the newer release. No client notices.
+
+The installed systems stay in build/roots. Remove that as root to renew them.
 """
 import tempfile
 

@@ -1,4 +1,11 @@
-"""A disk that neither finishes a write nor reports an error, or takes long for each: others lead and answer, and say so."""
+"""A disk that neither finishes a write nor reports an error, or takes long for each: others lead and answer, and say so.
+
+Failures that are detected:
+- A write to the log that hangs without an error: by the node and the leader, within 1 s, or 10 s if all disks hang.
+- A database write of the event loop that hangs: by the others, for which the node is silent, within 1.5 s.
+- A checkpoint or a snapshot that hangs: by the node, within 20 s, and 1 s more for each MB.
+- Slow writes: by the others, which compare nine writes, within 10 s after the ninth.
+"""
 import time
 
 import faults

@@ -1,4 +1,8 @@
-"""The nodes answer DNS: directly, and behind dnsmasq, Unbound and BIND with the lines of `names forward`."""
+"""The nodes answer DNS: directly, and behind dnsmasq, Unbound and BIND with the lines of `names forward`.
+
+Failures that are detected:
+- Another program on port 53: by the node, within 1 s.
+"""
 import collections
 import concurrent.futures
 import glob

@@ -1,5 +1,11 @@
 """The verdict against the wire. With each fault, on one node of two and on both, it says whether a client is served, and whether
-one would be if node 1 died. Then node 1 is killed. Without a fault, it raises no alarm."""
+one would be if node 1 died. Then node 1 is killed. Without a fault, it raises no alarm.
+
+Failures that are detected:
+- A relay that leaves a node out: by the others, which inform that node, after three messages and 5 s.
+- A firewall that blocks relays or DHCPv6: by the node, which informs the others, after three messages and 10 s.
+- A firewall or route that drops replies: by the node, which informs the others, after three offers to each of three clients.
+"""
 import collections
 import contextlib
 import os

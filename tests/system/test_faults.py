@@ -1,6 +1,10 @@
 """Faults of every kind under load: nothing is given twice, no ACK is lost, and clients are served meanwhile.
 
 A selection of tests/soak faults, each as short as shows it: of scenarios.py those with a `brief`.
+
+Failures that are detected:
+- A paused host: by the others, within 1.5 s.
+- A partition of the peer network: by both sides, within 1.5 s.
 """
 import pytest
 

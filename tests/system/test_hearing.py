@@ -1,4 +1,8 @@
-"""A node that is up and hears no client is not waited for: node 1 answers at once, node 2 after 10 s, node 3 after 20."""
+"""A node that is up and hears no client is not waited for: node 1 answers at once, node 2 after 10 s, node 3 after 20.
+
+Failures that are detected:
+- Client traffic that reaches only other nodes (a wrong VLAN, a one-way cable): by the others, after three messages and 5 s.
+"""
 import json
 import socket
 

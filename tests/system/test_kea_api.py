@@ -1,4 +1,17 @@
-"""Kea's control API: reservations and subnets, which Debian's Kea has no commands for; errors and roles; and failover."""
+"""Kea's control API: reservations and subnets, which Debian's Kea has no commands for; errors and roles; and failover.
+
+Kea 2.2 has no free commands for reservations and subnets, so ours follow Kea's manual, and the searches follow the source of
+3.0.4. The code of these clients has run unchanged, outside the test suite. The first four used three nodes and the service
+address, without their applications' pages and background jobs.
+- devon-mar/netbox-kea (baa0e67): status, subnets, every lease search, pages, and deleting a lease, in IPv4 and IPv6.
+- netbox-kea-ng, marcinpsk/netbox-kea (9c21e4e): leases, subnets, statistics, and listing, adding, editing and deleting
+  reservations, in IPv4 and IPv6.
+- Foreman's provider, theforeman/smart-proxy pull request 949 (51e195c): loading subnets, and adding and deleting a
+  reservation with its boot file.
+- NetAlertX, plugin KEALSS (ac79630): importing the IPv4 leases as devices.
+- pyisckea (a4a3c5d) and pykeadhcp (aca138a): status, subnets, leases and reservations of both families. Their IPv4 lease
+  searches by host name and client ID fail, because they expect one lease where Kea sends a list.
+"""
 import csv
 import json
 import os

@@ -3,6 +3,9 @@
 Thresholds none, 10 s, 20 s. Twenty times the node that answers is killed. A client that was never
 seen before has an address within 3 s of its next DISCOVER; no address is given twice; every ACK
 that a client got is in the SQLite of all three nodes within 1 s of their being up.
+
+Failures that are detected:
+- A process that the kernel has killed: by the others, within 1.5 s.
 """
 from conftest import network, no_crash, rows, usual_lab
 from lab import wait_for

@@ -1,4 +1,8 @@
-"""Interfaces that lose their cable, their address or themselves: others answer, and it comes back."""
+"""Interfaces that lose their cable, their address or themselves: others answer, and it comes back.
+
+Failures that are detected:
+- A cable or interface that is gone: by the node, which informs the others, within 0.25 s.
+"""
 import json
 import re
 import resource

@@ -1,4 +1,10 @@
-"""The network between the nodes drops large packets without an ICMP message: the nodes get through, or say so."""
+"""The network between the nodes drops large packets without an ICMP message: the nodes get through, or say so.
+
+Failures that are detected:
+- A peer network that drops large packets: by nobody down to an MTU of 1280 bytes. Below that by both sides, which then use
+  smaller segments, within 5 s.
+- A reachable node that does not keep up with the log, for whatever reason: by all nodes, within 10 s.
+"""
 import pytest
 from alerts import alerts_by_id
 from audit import let_lead

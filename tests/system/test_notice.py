@@ -1,4 +1,10 @@
-"""What goes wrong in one node is noticed in seconds: what of the table in docs/internals/TESTING.md has no test elsewhere."""
+"""What goes wrong in one node is noticed in seconds: the failures that have no scenario of their own.
+
+Failures that are detected:
+- A lack of memory: by the node, which exits at the next command.
+- A clock that differs by two seconds or more: by the others, within 1.5 s.
+- A firewall that separates the nodes: by both sides, within 1.5 s.
+"""
 import re
 import resource
 

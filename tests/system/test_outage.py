@@ -1,4 +1,8 @@
-"""Nodes with time servers count an outage. It ends the leases from before it, but none of an import or of a backup."""
+"""Nodes with time servers count an outage. It ends the leases from before it, but none of an import or of a backup.
+
+Failures that are detected:
+- An outage of all nodes whose length NTP shows: by the leader, within 5 s after the start.
+"""
 import json
 import os
 import re

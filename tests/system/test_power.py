@@ -1,4 +1,8 @@
-"""After a power cut: the network between the nodes comes late, or with other addresses, and clocks begin somewhere."""
+"""After a power cut: the network between the nodes comes late, or with other addresses, and clocks begin somewhere.
+
+Failures that are detected:
+- A clock that starts in the past, or years ahead: by the node, at its start.
+"""
 import json
 import os
 import re

@@ -1,4 +1,8 @@
-"""What an operator gets wrong, and what a machine does wrong: a clear sentence, and nothing lost."""
+"""What an operator gets wrong, and what a machine does wrong: a clear sentence, and nothing lost.
+
+Failures that are detected:
+- Free space below the reserve: by the node, within 3 s, or 1 s below half of the reserve.
+"""
 import os
 import pathlib
 import shutil

@@ -1,4 +1,8 @@
-"""Another DHCP server takes the clients: as long as it goes on, every node says which one, whom it has, and what to do."""
+"""Another DHCP server takes the clients: as long as it goes on, every node says which one, whom it has, and what to do.
+
+Failures that are detected:
+- A rogue server: by the nodes that receive its replies or a REQUEST to it, within 4 s. Its end takes 35 s.
+"""
 import pytest
 from conftest import ask_for_text, network, no_crash, usual_lab
 from lab import PATIENCE_S, wait_for

@@ -1,4 +1,9 @@
-"""What routers and relays need of IPv6: kernel routes, leasequery, a word on advertisements, the service address."""
+"""What routers and relays need of IPv6: kernel routes, leasequery, a word on advertisements, the service address.
+
+Failures that are detected:
+- Router advertisements that contradict the settings: by each node on the link, at the next advertisement.
+- A prefix that has a route from elsewhere: by the node, within 0.25 s.
+"""
 import json
 import os
 import select

@@ -2,6 +2,10 @@
 
 A log that is not what the node has acknowledged keeps it from voting; it comes in again as a new member, which
 gets everything from the others. What it cannot mend by itself it names, with the next step; the others serve on.
+
+Failures that are detected:
+- A disk error, or a disk that became read-only: by the node, which exits at the next write.
+- Damaged or lost files: by the node, at its next start or at `leasehold verify`.
 """
 import errno
 import glob

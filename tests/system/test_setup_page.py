@@ -1,4 +1,7 @@
-"""QUICKSTART.md and ROUTEROS.md in Chromium. No set-up runs a command on a node but the one that starts it."""
+"""QUICKSTART.md and ROUTEROS.md in Chromium. No set-up runs a command on a node but the one that starts it.
+
+Two servers and a witness may take at most 25 clicks and fields.
+"""
 import contextlib
 import json
 import socket

@@ -1,4 +1,8 @@
-"""A small cluster fits on small disks, whatever it writes, and the directory of a release shrinks."""
+"""A small cluster fits on small disks, whatever it writes, and the directory of a release shrinks.
+
+Failures that are detected:
+- A database that nears what the disk has room for: by all nodes, within 2 s.
+"""
 import glob
 import os
 import subprocess

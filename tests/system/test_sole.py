@@ -1,4 +1,8 @@
-"""An address that only one machine may have, and that another one has: every node says so, and only when it is so."""
+"""An address that only one machine may have, and that another one has: every node says so, and only when it is so.
+
+Failures that are detected:
+- Another host with the address of a node, a router or a server: by all nodes on the link, within 9 s.
+"""
 import time
 
 import pytest

@@ -1,4 +1,8 @@
-"""Between the nodes: who holds no certificate of the cluster gets nowhere, and a new one is taken at once."""
+"""Between the nodes: who holds no certificate of the cluster gets nowhere, and a new one is taken at once.
+
+Failures that are detected:
+- A revoked certificate: by the others, within 60 s after they have the CRL.
+"""
 import os
 import signal
 import socket

@@ -1,4 +1,7 @@
-"""Programs reach the nodes of the set-up over HTTPS by the recipes, with one file that outlasts the nodes' certificates."""
+"""Programs reach the nodes of the set-up over HTTPS by the recipes, with one file that outlasts the nodes' certificates.
+
+Debian 12's Mbed TLS is too old to refuse what OpenWrt's refuses, so component.web_files checks the form of the certificates.
+"""
 import json
 import pathlib
 import re

@@ -1,4 +1,9 @@
-"""A network that no node can serve, and a node that may lose its address: every node says so, with what to write."""
+"""A network that no node can serve, and a node that may lose its address: every node says so, with what to write.
+
+Failures that are detected:
+- A network of the settings that has no link and no relay: by all nodes, within 8 s.
+- A node that has its own address from a DHCP server: by the node, which informs the others, within 8 s.
+"""
 import os
 
 from conftest import ask_for_text, serving_with_offline_ca

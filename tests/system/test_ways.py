@@ -1,4 +1,8 @@
-"""The ways of messages: answers through a real relay and by another interface, offers taken up in few words, and filters."""
+"""The ways of messages: answers through a real relay and by another interface, offers taken up in few words, and filters.
+
+Failures that are detected:
+- A firewall that blocks client traffic: by the node, after three messages and 10 s.
+"""
 import socket
 
 import pytest

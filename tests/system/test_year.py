@@ -1,6 +1,9 @@
 """The first year of two nodes, in Chromium. Nodes are only started and stopped, and clients keep their addresses.
 
 The year begins with the program of LEASEHOLD_OLDER. With -s the test prints the clicks and fields of each job.
+
+The owner upgrades the nodes, replaces one, moves one, resets the password and restores a daily backup. By default the older
+program is this one at feature level 6; `tests/release --from` begins with the real 0.5.0.
 """
 import contextlib
 import datetime

@@ -11,6 +11,10 @@
  *
  * A refused client is remembered for a while, so that its retry is recognised. A flood can fill
  * that table but evicts nobody: space frees up only as records expire.
+ *
+ * Only `max-leases` makes an IPv6 network low, because an IPv6 flood exhausts memory and not
+ * addresses. An ISP's prefix pool is often nearly full for months, and the rate of
+ * `new-clients-when-low` would be too slow after a power cut.
  */
 enum { REFUSED_LIFE_MS = 20000 }; /* two retransmissions of most clients (RFC 2131 4.1) */
 

@@ -14,6 +14,12 @@
  * sockets, queues the messages that are its to answer, and dequeues them as fast as the log stores
  * leases. Renewals are never queued, and known clients go before unknown ones. A retransmission
  * keeps the position of the client's earlier message.
+ *
+ * By the time that a dropped client retransmits, all nodes would answer it, and its offer may have
+ * been evicted, which earns it a NAK. A node that reads late withholds its reachability reports, or
+ * its peers would answer its clients as well. With just a larger socket buffer, renewals would wait
+ * behind the flood. Deferring SQLite's writes until after the storm would save a sixth of the CPU,
+ * but leave SQL behind and delay later clients.
  */
 enum {
     LATE_MS = 10,     /* a message that spent this long in the socket is late */

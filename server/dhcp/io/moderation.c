@@ -2,6 +2,11 @@
 
 #include <stdint.h>
 
+/*
+ * Waking for each datagram would take half of the CPU under load. Kernel timestamps keep the delay
+ * thresholds exact although datagrams are read late.
+ */
+
 bool moderation_count(struct moderation *m, struct instant now, unsigned n)
 {
     int64_t passed = now.ms - m->since.ms;

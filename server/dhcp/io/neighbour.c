@@ -20,6 +20,11 @@
 #include "server/dhcp/io/poll_again.h"
 #include "server/dhcp/io/raw.h"
 
+/*
+ * Neighbor Solicitations come from the node's link-local address, because from `::` they would make
+ * a host's duplicate address detection fail.
+ */
+
 enum {
     READS_PER_TURN = 64,
     PACKET_MAX = 256,

@@ -6,6 +6,12 @@
 
 #include "base/check.h"
 
+/*
+ * DHCPv6 replies of one size to one relay use GSO, so tcpdump on the node shows them as one. DHCPv4
+ * replies never do: its relays read raw frames, and one on the same host would get them
+ * unsegmented.
+ */
+
 struct outgoing *send_batch_next(struct send_batch *p)
 {
     require(p->n < SEND_BATCH_MAX);

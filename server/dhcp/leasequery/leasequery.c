@@ -24,6 +24,11 @@
  *
  * A connection that has neither read nor sent anything is closed after five minutes, or two for an
  * active query. An idle one gives way to a new one after 30 seconds.
+ *
+ * Queries run on the event loop, in steps, so they need no copy of the table, and a slow reader
+ * costs no memory. A lifetime beyond the promise is reported only after a node was unheard
+ * (docs/internals/PROTOCOL.md, Leasequery). If it were always the end of the hold, relays would
+ * keep their routes too long in a healthy cluster.
  */
 
 typedef void waiting_answer(

@@ -2,6 +2,12 @@
 
 #include "base/check.h"
 
+/*
+ * A class can rank `behind` other scopes, because "phones get this router unless the subnet has
+ * one" would otherwise need a list of networks that goes stale. That does not affect lease times: a
+ * subnet always has some, so such a class would never apply.
+ */
+
 _Static_assert(
     (int)CLASS_FIRST == (int)SCOPE_RESERVATION && (int)CLASS_BEHIND_POOL == (int)SCOPE_POOL &&
         (int)CLASS_BEHIND_SUBNET == (int)SCOPE_SUBNET &&

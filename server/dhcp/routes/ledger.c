@@ -8,6 +8,12 @@
 #include "storage/lease/row_index.h"
 #include "storage/lease/slots.h"
 
+/*
+ * Removing the routes at a stop would cut off every subscriber during a restart, so each route
+ * expires with its hold instead. Our own metric keeps a renewal from replacing an administrator's
+ * route.
+ */
+
 enum {
     LIST_SLACK_MS = 2000, /* the kernel keeps route lifetimes in seconds */
     ENDS_EVERY_MS = 250,  /* minimum interval between scans for expired routes */

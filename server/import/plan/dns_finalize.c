@@ -5,8 +5,13 @@
 #include "server/import/plan/dns.h"
 #include "server/import/plan/options.h"
 
-/* Builds the `names` section (DDNS or built-in DNS) of each network, and reports the manual
- * steps. */
+/*
+ * Builds the `names` section (DDNS or built-in DNS) of each network, and reports the manual steps.
+ *
+ * DNS names are imported by default, or most users would lose them at the cutover. dhcpd's
+ * `update-static-leases off` does not become `reservations: no`. Its users wrote those records by
+ * hand, and the nodes would adopt them, and delete them when the lease ends.
+ */
 
 /* Returns @name without its first label, or NULL if it has only one. */
 static const char *parent_of(const char *name)

@@ -12,6 +12,9 @@
  * dnsmasq the same tag. If each family has only one network, those two are merged. To merge others,
  * map them to one name: `--map 192.0.2.0=lan --map 2001:db8:1::/64=lan`. Unnamed Kea subnets are
  * called `subnet-ID` and `subnet6-ID`.
+ *
+ * The networks of the two families are not matched by Kea's subnet ids, because these start at 1 in
+ * both.
  */
 
 /* --- networks --- */

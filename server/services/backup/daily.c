@@ -11,6 +11,13 @@
 #include "server/config/read_file.h"
 #include "storage/store.h"
 
+/*
+ * Containers and routers have neither systemd nor cron, so the node makes its daily backups itself.
+ * Its sandbox may write nowhere else, so backups on another disk are made by a systemd timer. That
+ * run leaves its result in a file, because a request could not report that the node was down. A
+ * missing run raises no alert, since the node cannot know the timer's schedule.
+ */
+
 bool daily_is_due(const struct backup_record *record, struct daily_clock clock)
 {
     const int64_t age_ms = (int64_t)clock.now_ms - (int64_t)record->saved_ms;

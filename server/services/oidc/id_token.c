@@ -9,6 +9,10 @@
 #include "server/services/json/bounded.h"
 #include "server/services/json/member.h"
 
+/*
+ * cjose verifies the signatures, because Debian 12 and 13 have the same ABI of it. It has no EdDSA.
+ */
+
 enum {
     RSA_BITS_MIN = 2048, /* RFC 7518, 3.3 */
     KEYS_MAX = 64,       /* further keys of a set are ignored */

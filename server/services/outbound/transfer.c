@@ -4,6 +4,13 @@
 #include <pthread.h>
 #include <string.h>
 
+/*
+ * The proxy comes from the environment. libcurl and the programs of hooks read https_proxy anyway,
+ * so a key in node.yaml would be a second way to say the same. Loopback is exempt, because secrets
+ * may go there without TLS. Containers inherit the variables from hosts whose proxy serves only the
+ * Internet, so a server in the node's own networks is tried directly first.
+ */
+
 static CURLcode init_result;
 
 static void init_library(void)

@@ -11,6 +11,12 @@
 #include "proto/command.h"
 #include "storage/store_backup.h"
 
+/*
+ * Passwords are hashed by libargon2, since OpenSSL has Argon2 only from 3.2 on. A reset needs
+ * quorum, like any change. A password for one node alone would be a second kind of account, and
+ * whoever could set it can already run `leasehold dashboard`.
+ */
+
 /* One of the equally strong settings that OWASP recommends, with little memory for routers. */
 enum { MEMORY_KIB = 12 * 1024, PASSES = 3, LANES = 1, SALT_SIZE = 16, TAG_SIZE = 32 };
 

@@ -12,6 +12,14 @@
 #include "server/services/pki/own_files.h"
 #include "server/services/pki/pem_file.h"
 
+/*
+ * Apple's browsers refuse a certificate that lasts more than 825 days, and OpenSSL trusts a
+ * self-signed one only byte for byte, so without a CA each renewal would lock out every router and
+ * monitor. Each node has a CA of its own, because no key leaves a node, and a removed node must not
+ * be able to sign for the cluster. The CA's certificate is in the log, so that `leasehold trust`
+ * also covers nodes that are down.
+ */
+
 static bool exists(const char *dir, const char *name)
 {
     char path[PATH_MAX];

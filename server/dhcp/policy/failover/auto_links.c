@@ -6,6 +6,12 @@
 #include "base/check.h"
 #include "server/dhcp/policy/failover/placement.h"
 
+/*
+ * All nodes must choose alike, or they would NAK each other's clients. No socket is opened for
+ * relays on other interfaces, since one of them may face the Internet. A tunnel counts once the
+ * settings name its subnet, except PPP, which is often the WAN.
+ */
+
 struct candidate {
     const struct network *network;
     const struct interface_address *address;

@@ -2,6 +2,12 @@
 
 #include "storage/settings/network6.h"
 
+/*
+ * With two interfaces swapped in `links`, clients would get addresses that do not work. Only the
+ * interfaces' addresses can reveal that, because proxy ARP answers for everything, and an empty
+ * network for nothing.
+ */
+
 static bool has_address_in(const struct placement_facts *f, const struct network *network)
 {
     for (unsigned i = 0; i < f->n; i++) {

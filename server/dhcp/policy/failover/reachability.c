@@ -6,6 +6,19 @@
 #include "base/err.h"
 #include "base/hash.h"
 
+/*
+ * Without this detection, clients would always wait out the delay threshold of a node that is cut
+ * off from them. Comparing message counts would not do, because a split link looks healthy by them,
+ * and test DISCOVERs would tie up offers.
+ * - A node whose offers are ignored keeps answering, 0.1 s before the others, so that its recovery
+ *   is noticed.
+ * - A client whose address came free while it waited says nothing about the other nodes, because
+ *   the pool may have been full.
+ * - Each node judges by what it receives itself, so each half of a split link relies on its own
+ *   nodes.
+ * - The same firewall on all hosts would go unnoticed here; server/dhcp/io/tap.h detects that.
+ */
+
 enum {
     FRESH_MS = 1000, /* a peer without gossip for this long is not evaluated */
     LOW_LOAD_MARKS = GOSSIP_MARKS_MAX / 4,

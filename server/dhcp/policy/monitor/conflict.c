@@ -6,6 +6,14 @@
 #include "base/err.h"
 #include "base/own.h"
 
+/*
+ * One ARP frame proves nothing: VRRP moves addresses, bonds change their MAC address, and routers
+ * do proxy ARP. Probes carry the node's address as the sender, because a zero sender would make a
+ * host abandon an address that it is just acquiring (RFC 5227, 2.1.1). That RFC also forbids
+ * periodic probing. A node does not defend its address: if it had been given the router's by
+ * mistake, that would take the network down.
+ */
+
 enum { PROXIES_MAX = 8 };
 
 struct watched {

@@ -6,6 +6,17 @@
 #include "base/err.h"
 #include "base/hash.h"
 
+/*
+ * An open socket does not show that a node can take over, and a node cannot make a relay forward a
+ * test message. So the evidence is which nodes have heard a client, and whose offer was accepted.
+ * It travels in the status messages, because it must outlive the node that noticed a fault, and
+ * must change without quorum; the log would also cost writes to flash. If silence changed it, every
+ * night would raise an alarm.
+ *
+ * Where the nodes share a server identifier, a client does not say whose offer it takes. So an
+ * offer in the place of a peer counts only if that peer stays away.
+ */
+
 enum {
     BUCKETS = 2048,
     GRADE_BITS = 2, /* a record is its cluster time, followed by its grade */

@@ -7,6 +7,17 @@
 #include "base/own.h"
 #include "server/dhcp/policy/v4/responder.h"
 
+/*
+ * The nodes probe only after evidence, because constant probing would fill other servers' logs and
+ * the switches' tables. A node that has just started or lacks quorum may not know all members, so
+ * it concludes nothing. No node probes while a member's version would mistake the probe for a
+ * client. No probe passes a relay, so relayed evidence counts only if every member's identifier is
+ * known.
+ *
+ * An operator accepts a server by a tag on a reservation. Older nodes would refuse a new settings
+ * key, and a list in the browser would leave `leasehold status` and Prometheus alarmed.
+ */
+
 enum { RANK_MS = 1000 }; /* between nodes; a server may check for conflicts before it offers */
 
 struct rogues {

@@ -7,6 +7,14 @@
 #include "server/dhcp/policy/v6/renumber6.h"
 #include "storage/lease/hold.h"
 
+/*
+ * A RENEW or REBIND of a reserved lease needs no record. dhcpd writes no lease for `fixed-address6`
+ * and `fixed-prefix6`, so after a migration NoBinding would send exactly the servers and routers
+ * through a new REQUEST. Any other REBIND without a record is ignored, since another server may
+ * know the client. But a lease that is another client's gets a lifetime of 0, because silence would
+ * leave a duplicate address.
+ */
+
 static struct decision silence(enum reason reason)
 {
     return (struct decision){ .verdict = VERDICT_SILENT, .reason = reason };

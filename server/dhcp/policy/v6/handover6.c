@@ -3,6 +3,14 @@
 #include "server/dhcp/policy/v6/decide6.h"
 #include "storage/lease/circuit.h"
 
+/*
+ * An ISP's nodes often cannot reach subscribers at all. There the new router of a line first gets a
+ * pool prefix. By the time it renews, an old router that is still there has renewed too, so no
+ * timeout has to be guessed. Handing a line over at once would make the prefix flap between two
+ * routers. Giving a client at its limit a new address, and revoking the old one, would mean that
+ * the limit no longer bounds what a port can hold.
+ */
+
 const char *handover6_refusal(enum handover6 h)
 {
     static const char *const texts[] = {

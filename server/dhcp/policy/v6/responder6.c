@@ -1,5 +1,13 @@
 #include "server/dhcp/policy/v6/responder6.h"
 
+/*
+ * A REQUEST does not say which node has advertised. The first node in the client's order nearly
+ * always did, so it answers without keeping state. The others step in only if their answer makes a
+ * log entry, because a reply such as NoBinding leaves no trace, and would be sent by every node. A
+ * node without quorum waits before it renews, because the side with quorum grants a longer
+ * lifetime.
+ */
+
 static struct order order_of(const struct responder6_facts *f)
 {
     return (struct order){

@@ -4,7 +4,7 @@
 #include "server/manage/admin/common/handler.h"
 
 /*
- * Shared logic of the bulk imports of leases and reservations (docs/internals/DECISIONS.md).
+ * Shared logic of the bulk imports of leases and reservations (leases/lease_import.c).
  *
  * On the loop thread, the task's prepare() validates every item by the same rules as the state
  * machine, sets its outcome, and calls bulk_decide(). If any item is refused, none is proposed,

@@ -20,6 +20,9 @@
  *
  * After an outdated file was applied, the dashboard offers to restore the lost changes while
  * keeping those of the file, and `leasehold status` names the version to roll back to.
+ *
+ * A version mark in or beside the file would not work, because files come from git, templates and
+ * read-only directories. For the same reason the server cannot write changes back to the files.
  */
 
 enum { LOSS_SHOWN_S = 7 * 24 * 3600 };

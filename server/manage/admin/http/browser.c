@@ -5,6 +5,11 @@
 
 #include "base/own.h"
 
+/*
+ * Sec-Fetch-Site decides whether a request is from our own page, because nginx and Apache replace
+ * Host by default.
+ */
+
 static const char policy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; "
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "

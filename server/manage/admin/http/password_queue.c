@@ -6,6 +6,11 @@
 #include "base/err.h"
 #include "base/monotonic.h"
 
+/*
+ * No cookie exempts known browsers from the queue, because in an outage people come to a node that
+ * they have never used.
+ */
+
 /* An attempt that was turned away costs 1, so a fast flood soon loses its rank. A wrong password
  * costs much more, so a person who has to try again still stays ahead of a slow one. */
 enum { PENALTY_OF_FAILURE = 10 };

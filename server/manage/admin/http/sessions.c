@@ -8,6 +8,12 @@
 #include "base/err.h"
 #include "base/monotonic.h"
 
+/*
+ * A session cannot issue sign-in links, or it could renew itself for ever. There are no spare codes
+ * for failing over to another node: they would sit for hours where scripts can read them, and could
+ * not be revoked across a partition.
+ */
+
 /* A link or a session. */
 struct entry {
     uint64_t number; /* in order of creation; 0: the slot was never used */

@@ -11,6 +11,12 @@
 #include "server/manage/admin/http/password_queue.h"
 #include "server/services/pki/token.h"
 
+/*
+ * A token expires by wall time, because cluster time stands still during an outage. No request asks
+ * a quorum about its token, since that would lock operators out when they are needed. A restore
+ * lists the tokens, because it may revive removed ones.
+ */
+
 _Static_assert((int)TOKEN_HASH_SIZE == (int)TOKEN_FILE_HASH, "a hash is a hash");
 _Static_assert((int)ROLE_PREFIX == (int)CLUSTER_TOKEN_ROLES, "a cluster token can have each role");
 

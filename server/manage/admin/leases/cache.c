@@ -13,6 +13,12 @@
 #include "server/manage/admin/sql/query_gate.h"
 #include "storage/lease/slots.h"
 
+/*
+ * Sorting a million leases takes half a second in SQLite, and an index for each column would cost
+ * every new lease a page. Sorted indexes in memory would be updated by every renewal, and reading
+ * the loop's table from threads would add locks to the packet path.
+ */
+
 enum {
     PERIOD_MS = 1000,
     KEPT_MS = 600000, /* lifetime after the last request */

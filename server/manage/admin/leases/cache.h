@@ -6,7 +6,7 @@
 #include "server/manage/admin/leases/columns.h"
 
 /*
- * The lease cache: a copy of all leases for the API's threads (docs/internals/DECISIONS.md).
+ * The lease cache: a copy of all leases for the API's threads (cache.c has the reasons).
  *
  * Only the loop thread may read the real lease tables. The first request builds the cache. It is
  * then updated every second and before each request, by a few hundred changed rows per loop

@@ -10,11 +10,14 @@
 #include "storage/store_holds.h"
 
 /*
- * POST /v1/leases:import: migrates leases from another DHCP server (docs/internals/DECISIONS.md).
+ * POST /v1/leases:import: migrates leases from another DHCP server.
  *
  * All leases are first validated on the loop thread, by the same rules as the state machine. If one
  * is refused, none is proposed, unless the request has partial=yes. Leases that already exist are
  * skipped. The state machine validates each again, since the state may have changed.
+ *
+ * Each lease is a command of its own, because an entry with 100 000 leases would stall every node.
+ * An interrupted import is visible, but every lease in it is useful, and it can be repeated.
  */
 static const char *explain_held(struct arena *arena, const struct lease *l)
 {

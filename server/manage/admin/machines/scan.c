@@ -11,6 +11,14 @@
 #include "server/manage/admin/leases/selector.h"
 #include "server/manage/admin/networks/address_map.h"
 
+/*
+ * Machines are computed for each query, so that the list, the search and `leasehold who` cannot
+ * disagree; a cached result would go stale with time alone. "Online" means renewing on time,
+ * because neighbour tables differ between nodes and end at relays. Single messages are shown only
+ * from the queried node, since replicating them would tax every client for a page that nobody may
+ * open.
+ */
+
 enum { SUBNETS_FOUND = 8 };
 
 struct extra *scan_extra(struct scan *s, struct machine *m)

@@ -3,6 +3,12 @@
 #include "proto/dns/reply.h"
 #include "proto/dns/reverse.h"
 
+/*
+ * On a follower, NXDOMAIN needs a quorum read, because the follower may lag behind the client's
+ * ACK, and a resolver caches the denial. Positive answers never wait. Queries for other types get
+ * NODATA, because resolvers take REFUSED or NOTIMP for a broken server.
+ */
+
 /* SOA timers. There are no secondaries, so these are simply what zone checkers expect. */
 enum { REFRESH_S = 3600, RETRY_S = 600, EXPIRE_S = 14 * 86400 };
 

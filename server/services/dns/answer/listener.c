@@ -23,6 +23,13 @@
 #include "server/dhcp/io/moderation.h"
 #include "server/services/dns/answer/rate_limit.h"
 
+/*
+ * A query costs mostly system calls, and outsiders control the rate. So the sockets have this
+ * thread, which passes queries to the loop through a lock-free ring. A lock on the rows would let
+ * the loop wait for a thread of low priority, and a copy of all names would double their memory.
+ * Queries above the rate limit are dropped, so that the resolver tries another node.
+ */
+
 enum { MAINTAIN_MS = 1000, EVENTS_MAX = 64, LIMITED_LINE_MS = 60000 };
 
 enum {

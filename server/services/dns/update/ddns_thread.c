@@ -15,6 +15,11 @@
 #include "base/priority.h"
 #include "server/services/dns/update/dns_request.h"
 
+/*
+ * Signing and sending would take too long for the event loop. The thread uses ldns, because libknot
+ * is GPL 3 and needs five more libraries, and nsupdate would need a process for each batch.
+ */
+
 enum {
     TICK_MS = 50,
     TRANSACTIONS_MAX = 16 * UPDATER_IN_FLIGHT_MAX, /* each takes a socket */

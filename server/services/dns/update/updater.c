@@ -4,6 +4,22 @@
 #include "base/err.h"
 #include "server/services/dns/update/updater_state.h"
 
+/*
+ * The updater is conservative:
+ * - An unanswered update may still arrive, and revive a removed name. So for five seconds no
+ *   removal of that name is confirmed. A stale record can remain if two leaders die within these
+ *   seconds, or if a message is delayed for longer.
+ * - Only a success needs a signature. A server cannot sign with an unknown key, and its refusal
+ *   says what to fix. Queries are signed to select the view, but their answers count unsigned,
+ *   which is how servers reply for a zone that they lack.
+ * - The backoff is a quarter of the outage so far, because doubling could make an outage twice as
+ *   long.
+ * - Reconciliation uses queries, because updates with only prerequisites are logged and may bump
+ *   the serial. Queries cannot find the records of ended leases in a restored zone.
+ * - A broken key file raises an alert, and stops no node. A leader without the key sends nothing,
+ *   because an unsigned update would fail with a misleading error.
+ */
+
 enum {
     ROUND_MS = 3600000, /* the period in which every name is compared with DNS */
     COMPARE_MS = 200,   /* minimum between two names, which take three queries each */

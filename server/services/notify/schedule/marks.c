@@ -3,6 +3,17 @@
 #include "base/reader.h"
 #include "base/writer.h"
 
+/*
+ * A single sender, such as the reachable node with the lowest id, would fail in ordinary cases.
+ * When node 1 returns it would become the sender, but it never saw its own outage, so nobody would
+ * report the end. It would repeat standing alerts after each restart, and lack the alerts of links
+ * that it does not have. So the choice is made for each alert and receiver.
+ *
+ * If a node dies between a delivery and its next status message, or beyond 256 pairs of alert and
+ * receiver, a message may arrive twice, which is better than never. Some alerts, such as the loss
+ * of quorum, have one mark whichever node they name, so that a common cause gives one message.
+ */
+
 void marks_add(struct marks *m, struct mark mark)
 {
     struct writer w = writer_of(m->at + m->n, sizeof m->at - m->n);
