@@ -119,3 +119,19 @@ def test_the_status_has_the_pools_of_thousands_of_networks():
         assert len(get(node, "/v1/status")["pools"]) == len(subnets)
         assert ask_for_text(node, "GET", "/metrics")[2].count("\nleasehold_pool_free") == len(subnets)
         print(f"CPU for the status and the metrics: {time.clock_gettime(cpu_clock) - before:.2f} s")
+
+
+def test_a_share_is_printed_with_the_digits_of_the_sqlite3_shell():
+    """One of 21 addresses is reserved, and 4.8 has no exact binary form."""
+    query = "select used_percent from pools"
+    with offline_ca_lab(nodes=1) as lab:
+        node = lab.nodes[1]
+        lab.start(f"networks: [{{name: lan, subnets: [{{subnet: {LAN}.0/24, pools: [{{range: {LAN}.100-{LAN}.120}}],\n"
+                  f"  reservations: [{{hw-address: '02:00:00:00:00:02', address: {LAN}.101}}]}}]}}]\n")
+        assert wait_for(lambda: node.sql(query) == [(4.8,)] and get(node, "/v1/status")["pools"])
+        printed = {form: node.ctl("sql", query, "--format", form) for form in ("table", "csv", "json")} | {
+            "status": node.ctl("status", "--json", check=False),
+            "GET": ask_for_text(node, "GET", "/v1/status")[2],
+            "POST": ask_for_text(node, "POST", "/v1/sql", json.dumps({"sql": query}), {"Content-Type": "application/json"})[2]}
+        shares = {place: re.search(r"used_percent\D+([\d.]+)", text)[1] for place, text in printed.items()}
+        assert shares == dict.fromkeys(printed, "4.8")

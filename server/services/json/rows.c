@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/memory.h"
 #include "base/printable.h"
+#include "server/services/json/real.h"
 
 struct builder {
     enum rows_shape shape;
@@ -72,7 +73,7 @@ static int take_text(const char *text, size_t n, void *data)
 
 static void dump(struct builder *b, json_t *value_take)
 {
-    const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_ENCODE_ANY;
+    const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_ENCODE_ANY | JSON_SHORT_REALS;
 
     if (value_take == NULL || json_dump_callback(value_take, take_text, b, flags) != 0) {
         b->has_failed = b->has_failed || !b->is_full;

@@ -140,6 +140,21 @@ TEST(numbers_truth_and_nothing_have_a_text)
     t = table_free(t);
 }
 
+TEST(a_real_number_has_the_digits_that_sqlite_prints)
+{
+    struct table *t = table_new(names, 2);
+    json_t *const row[] = { json_real(55.6), json_real(1.0 / 3) };
+    char *text = NULL;
+
+    assert_true(table_add(t, row));
+    text = printed(t, 0);
+    assert_non_null(strstr(text, "\n55.6     0.333333333333333\n"));
+    free(text);
+    json_decref(row[0]);
+    json_decref(row[1]);
+    t = table_free(t);
+}
+
 TEST(letters_of_all_languages_are_printed_and_marks_that_turn_a_line_are_not)
 {
     struct table *t = table_new(names, 2);
@@ -194,6 +209,7 @@ int main(void)
         cmocka_unit_test(a_narrow_terminal_cuts_the_widest_column),
         cmocka_unit_test(csv_quotes_what_needs_it),
         cmocka_unit_test(numbers_truth_and_nothing_have_a_text),
+        cmocka_unit_test(a_real_number_has_the_digits_that_sqlite_prints),
         cmocka_unit_test(letters_of_all_languages_are_printed_and_marks_that_turn_a_line_are_not),
         cmocka_unit_test(
             what_a_spreadsheet_would_take_for_a_formula_is_text_in_csv_and_a_number_is_a_number),

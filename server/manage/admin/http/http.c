@@ -25,6 +25,7 @@
 #include "server/manage/admin/http/plain_http.h"
 #include "server/manage/admin/http/source.h"
 #include "server/services/json/bounded.h"
+#include "server/services/json/real.h"
 
 struct http {
     struct MHD_Daemon *daemon;
@@ -110,8 +111,9 @@ static void answer_with(
 {
     answer->status = status;
     answer->type = type;
-    answer->body =
-        json_take == NULL ? NULL : json_dumps(json_take, JSON_COMPACT | JSON_ENSURE_ASCII);
+    answer->body = json_take == NULL
+                       ? NULL
+                       : json_dumps(json_take, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SHORT_REALS);
     json_decref(json_take);
 }
 

@@ -6,6 +6,7 @@
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/common/command.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/services/json/real.h"
 
 /* `leasehold sql`: runs a read-only query on a node's database, and prints the rows. */
 
@@ -40,7 +41,7 @@ static void print_objects(const json_t *columns, const json_t *rows)
             (void)json_object_set(object, json_string_value(json_array_get(columns, c)), value);
         }
         (void)fputs(i == 0 ? "[\n" : ",\n", stdout);
-        (void)json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII);
+        (void)json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SHORT_REALS);
         json_decref(object);
     }
     (void)puts(i == 0 ? "[]" : "\n]");

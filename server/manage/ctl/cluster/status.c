@@ -16,6 +16,7 @@
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/settings/settings_outdated.h"
 #include "server/services/json/member.h"
+#include "server/services/json/real.h"
 
 /* `leasehold status`: the state of a node and of its cluster on one screen. */
 
@@ -603,7 +604,8 @@ static int show(const struct ctl_line *line, enum table_format format)
         return exit;
     }
     if (format == TABLE_JSON) {
-        (void)json_dumpf(answer.body, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII);
+        (void)json_dumpf(
+            answer.body, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII | JSON_SHORT_REALS);
         (void)putchar('\n');
     } else {
         print_verdict(answer.body);

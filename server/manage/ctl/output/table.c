@@ -15,6 +15,7 @@
 #include "base/utf8.h"
 #include "server/manage/admin/reservations/csv_write.h"
 #include "server/manage/ctl/common/command.h"
+#include "server/services/json/real.h"
 
 enum {
     GAP = 2,       /* between columns */
@@ -237,7 +238,7 @@ static char *cell_text(const json_t *value)
     if (json_is_string(value)) {
         return table_text(json_string_value(value));
     }
-    dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT);
+    dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SHORT_REALS);
 
     return dumped;
 }
