@@ -177,6 +177,12 @@ def make_skewable(lab, node):
     _preload(lab, node, "skew", SKEW_FILE=_skew_file(node))
 
 
+def make_skipping(lab, node):
+    """Before the node's start: set_skew() lets time pass for it, as if its host had slept."""
+    make_skewable(lab, node)
+    node.environment.update(SKEW_SKIPS="1")
+
+
 def give_time_server(lab, node):
     """Before the node's start: the kernel says that NTP keeps its wall clock right, whatever that shows."""
     _preload(lab, node, "time_server")

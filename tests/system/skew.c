@@ -15,8 +15,10 @@
  * The file named by SKEW_FILE holds the milliseconds as an int64_t of this machine, and may change
  * at any time: the clock jumps. Other than with libfaketime the kernel's stamps of datagrams go
  * with the clock, as on a machine whose clock is wrong; monotonic clocks stay as they are.
+ * With SKEW_SKIPS, CLOCK_BOOTTIME goes with it too, so that the time seems to have passed.
  */
 static const volatile int64_t *skew_ms;
+static int skips;
 
 static const int64_t no_skew;
 
@@ -30,6 +32,7 @@ __attribute__((constructor)) static void map_file(void)
         (void)close(fd);
     }
     skew_ms = at == MAP_FAILED ? &no_skew : at;
+    skips = getenv("SKEW_SKIPS") != NULL;
 }
 
 static void add(time_t *seconds, long *part, long per_second)
@@ -56,7 +59,8 @@ int clock_gettime(clockid_t id, struct timespec *ts)
         *(void **)&next = dlsym(RTLD_NEXT, "clock_gettime");
     }
     r = next(id, ts);
-    if (r == 0 && (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE)) {
+    if (r == 0 &&
+        (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || (skips && id == CLOCK_BOOTTIME))) {
         add(&ts->tv_sec, &ts->tv_nsec, 1000000000);
     }
     return r;
