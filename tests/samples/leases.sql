@@ -1,5 +1,5 @@
--- The state of the examples of docs/SQL.md, at 2026-03-02 12:00:00 UTC; tests/lint/check_sql reads it.
--- 3232235776 is 192.168.1.0, 169082880 is 10.20.0.0; 1772452800000 is that moment.
+-- The state of the examples of docs/SQL.md and deploy/examples/queries.sql, at 2026-03-02 12:00:00 UTC.
+-- tests/lint/check_sql reads it. 3232235776 is 192.168.1.0, 169082880 is 10.20.0.0; 1772452800000 is that moment.
 INSERT INTO meta VALUES (1, 'office', 2, 81985529216486895, 91522, 7, 1772452800000, x'9f3c2a7711aa40cc8e0d5b6f21c4d3e7');
 INSERT INTO network VALUES (1, 'lan'), (2, 'guest');
 INSERT INTO subnet VALUES (3232235776, 1, 24), (169082880, 2, 22);
@@ -16,7 +16,9 @@ INSERT INTO reservation (id, origin, version, put_at_ms, author, address, subnet
 VALUES
     (1, 'file', 90011, 1772445600000, NULL, 3232235786, 3232235776, 1, x'020000000010', CAST('director' AS BLOB), NULL, NULL),
     (2, 'file', 90011, 1772445600000, NULL, 3232235877, 3232235776, 1, x'001122330044', CAST('printer' AS BLOB), CAST('second floor' AS BLOB), CAST('print' AS BLOB)),
-    (3, 'command', 91200, 1772449200000, CAST('ada' AS BLOB), 3232235787, 3232235776, 1, x'020000000011', NULL, CAST('was promised to the lab' AS BLOB), NULL);
+    (3, 'command', 91200, 1772449200000, CAST('ada' AS BLOB), 3232235787, 3232235776, 1, x'020000000011', NULL, CAST('was promised to the lab' AS BLOB), NULL),
+    (4, 'file', 90011, 1772445600000, NULL, NULL, 0, 1, x'3c22fb000102', NULL, CAST('registered laptop' AS BLOB), NULL),
+    (5, 'file', 90011, 1772445600000, NULL, NULL, 0, 1, x'6e01d4000204', NULL, CAST('registered tablet' AS BLOB), NULL);
 INSERT INTO block VALUES
     ('hw-prefix', x'0c4789', 88001, 1772366400000, CAST('cameras that call home' AS BLOB), CAST('ada' AS BLOB)),
     ('address', x'c0a8016e', 90500, 1772446000000, CAST('the old router' AS BLOB), CAST('root' AS BLOB));

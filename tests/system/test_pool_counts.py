@@ -32,8 +32,8 @@ networks:
 
 
 def free_by_manual(node):
-    with open(os.path.join(ROOT, "docs/SQL.md")) as f:
-        query = re.search(r"of a subnet are free.*?```sql(.*?)```", f.read(), re.S)[1]
+    with open(os.path.join(ROOT, "deploy/examples/queries.sql")) as f:
+        query = re.search(r"of a subnet are free.*?\n(with .*?);", f.read(), re.S)[1]
     return len(node.sql(query.replace("192.168.1", LAN).replace("8 | 1\n", "8 | 77\n").replace("109", "120")))
 
 
