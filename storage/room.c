@@ -4,6 +4,26 @@
 #include "storage/store6.h"
 #include "storage/store_names.h"
 
+/*
+ * A node's room is the smaller of two figures: a quarter of the disk space that its other files and
+ * its reserve leave, because three snapshots need the rest; and a fifth of its memory beyond 64 MB.
+ * A file system of 64 MB gives about 4.5 MB. The cluster keeps to the room of one member
+ * (replication/least_room.h).
+ *
+ * The room is divided into sixteenths (`shares`), so that one kind of flood cannot lock out the
+ * other clients. At its limit, a kind has one more sixteenth for new clients in networks that have
+ * less than a quarter of the rows and, in IPv6, for hosts that have had an IPv4 lease. Beyond that,
+ * a renewal is refused too if it would lengthen its lease's texts to more than ORDINARY_TEXT_BYTES.
+ *
+ * Above three quarters of a limit, the leader ends rows early (storage/state/surplus.c).
+ *
+ * Ended IPv4 rows are never deleted. At the limit, a new client gets the address of such a row
+ * instead of one that was never used. A client that requests a never-used address without an offer
+ * then gets no answer, until it starts over with a DISCOVER. So a very large IPv4 pool keeps the
+ * room that a flood has taken, and the other kinds have only their `own` share. Running IPv4 leases
+ * can always take theirs, so other networks are still served. Each further large pool that is
+ * flooded can keep up to three sixteenths.
+ */
 enum {
     SIZE_MIN = 2 << 20,     /* a node with less has a full disk, which no limit can cure */
     MEMORY_BASE = 64 << 20, /* for the system, and for what does not depend on the leases */

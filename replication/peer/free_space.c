@@ -8,6 +8,17 @@
 #include "storage/disk_free.h"
 #include "storage/room.h"
 
+/*
+ * The limit of the database is what the disk leaves beside the node's other files, the reserve, the
+ * snapshots, and a margin of at most another reserve. It is lower if a snapshot would take more
+ * than an eighth of the node's memory. Installing a snapshot, a rebuild and an upgrade need no room
+ * for a second copy of the database.
+ *
+ * Near the reserve, the node first removes leftovers: leases.db.damaged-* and the databases in
+ * replaced-*; then, if the cluster has a leader, raft.damaged-* and the rest of replaced-*. It also
+ * commits less often. If clients come faster than the disk writes, their answers wait while the
+ * node empties its WAL. A long query prevents that, and the node may then pause at its reserve.
+ */
 enum {
     PAGE_BYTES = 4096,
     WAL_SHARE_DIVISOR = 4,

@@ -11,6 +11,13 @@
  * the oldest THIN_MAX rows go first. There are no gaps after those, so the total can be computed
  * from the row numbers. Events of the audit log, the changes, have limits of their own. Those after
  * the oldest THIN_MAX rows still add to the total, because counting them would stall the loop.
+ *
+ * If the database is too large for a member, rows go in this order, whatever the settings keep:
+ * 1. Old versions of the settings, while they take a quarter of the database, except the last four.
+ * 2. The oldest lease history of both families, or the oldest events, whichever has more rows. In
+ *    this comparison, an event that a hook still waits for counts as a quarter of a row.
+ * 3. The audit log, but only if less than a majority of the voters has room for it.
+ * The newest STORE_ROWS_SPARED rows of each kind stay.
  */
 enum {
     PRUNE_STEP = 512,       /* range of row numbers per table and command */

@@ -3,7 +3,15 @@
 #include "storage/store6.h"
 #include "storage/store_surplus.h"
 
-/* Finds the rows that give way to new clients (store_surplus.h). */
+/*
+ * Finds the rows that give way to new clients (store_surplus.h). Above three quarters of a limit of
+ * the room:
+ * - Expired leases lose their headroom under `without-quorum: serve`, while all servers are
+ *   reachable; likewise above three quarters of `max-leases`. Under `renew` they keep it.
+ * - Ended IPv6 leases that were remembered for returning clients are deleted.
+ * - Registrations end if their host has not refreshed them for a day; likewise at
+ *   `max-registrations`.
+ */
 
 struct scan {
     const struct store *store;
