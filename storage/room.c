@@ -23,6 +23,11 @@
  * room that a flood has taken, and the other kinds have only their `own` share. Running IPv4 leases
  * can always take theirs, so other networks are still served. Each further large pool that is
  * flooded can keep up to three sixteenths.
+ *
+ * A default for `max-leases` could not fit every host, so each member reports its room in bytes.
+ * The room assumes that snapshots do not compress, so it does not shrink under a flood of random
+ * identifiers. Ended IPv4 leases are reused and not deleted, because their row numbers are part of
+ * the replicated state.
  */
 enum {
     SIZE_MIN = 2 << 20,     /* a node with less has a full disk, which no limit can cure */

@@ -23,6 +23,9 @@
 /*
  * Neighbor Solicitations come from the node's link-local address, because from `::` they would make
  * a host's duplicate address detection fail.
+ *
+ * The control of a probe is a host that is known to be present, such as the relay. Silence counts
+ * only if the control answers.
  */
 
 enum {

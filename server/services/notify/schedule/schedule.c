@@ -16,6 +16,10 @@
  * - If a node fails to deliver a message, the next node tries 30 seconds later.
  * - A message that may have arrived, as after a timeout, is repeated after 1, 10 and 60 minutes.
  *   The first node to give up does so for all, and logs event=notify-abandoned.
+ *
+ * A queue would replay stale alarms after a receiver's outage. A message that may have arrived is
+ * repeated only a few times, because retrying for ever floods a person. Hooks, by contrast, promise
+ * every event, so they keep their progress in the log, and stop without quorum.
  */
 
 /* The low bits of a counter: the last thing that the receiver accepted about the alert. */
