@@ -8,10 +8,11 @@ import subprocess
 import pytest
 from browser import Browser, Keys
 from clients6 import Dhcpcd6, Networkd6
-from conftest import LEASEHOLD, ROOT, no_crash, offline_ca_lab, usual_lab
+from conftest import LEASEHOLD, no_crash, offline_ca_lab, usual_lab
 from https import JSON, add_tokens, ask
 from lab import LAN, PATIENCE_S, run, wait_for
 from named_prefixes import Radvd, becomes, named
+from office import example
 from openapi import check, routes
 
 HEARD = "2001:db8:5::/64"
@@ -75,10 +76,9 @@ def test_the_token_sets_a_prefix_and_may_do_nothing_else(lab):
     assert lab.node.sql("select role from tokens") == [("prefix",)]
 
 
-def recipe(client, example, name):
+def recipe(client, file, name):
     """Writes an example file with the lab's paths. Nothing listens at the first node's address."""
-    with open(os.path.join(ROOT, "deploy/examples", example)) as f:
-        text = f.read()
+    text = example(file)
     text = text.replace("/etc/leasehold", client.folder).replace("192.168.1.2 192.168.1.3 192.168.1.4", f"127.0.0.1 {LAN}.1")
     path = client.write(name, text.replace("lan0", "down0").replace("/var/run", client.folder))
     os.chmod(path, 0o755)

@@ -13,7 +13,7 @@ from first_start import Visitor
 from joining import HOME, NODE_YAML, assert_cluster, found, host, is_renewed, join
 from kea_shell import kea_shell, signed_in
 from lab import PATIENCE_S, UNPACKED, wait_for
-from office import Office, Page
+from office import Office, Page, example
 
 CURL = "curl -sSf --noproxy '*' -o /dev/null"
 SERVICE = "192.168.1.9"
@@ -86,8 +86,7 @@ def test_a_router_reports_its_prefix_to_the_first_node_that_answers(office):
     first.edits("prefixes: [{name: isp, length: 56}]\n" + first.sh("leasehold settings show"))
     first.sh("leasehold settings edit")
     first.sh(page.block("leasehold prefix set") + page.block("--role prefix"))
-    script = pathlib.Path(ROOT, "deploy/examples/set-prefix").read_text()
-    router.write("/etc/leasehold/set-prefix", script.replace("192.168.1.2 ", "192.168.1.51 "))  # its own
+    router.write("/etc/leasehold/set-prefix", example("set-prefix").replace("192.168.1.2 ", "192.168.1.51 "))  # its own
     router.sh("cp prefix-token leasehold.pem /etc/leasehold; no_proxy='*' sh /etc/leasehold/set-prefix 2001:db8:78::/56 7200")
     assert wait_for(lambda: "2001:db8:78::/56" in first.sh("leasehold prefix list"))
 
