@@ -16,7 +16,7 @@ spins and takes more than a core for itself. Where a generator is at its end bef
 the rate is at least that (">="). With --share 30 all
 processes of a server together have 30 % of one core while its rate is looked for.
 
-If the Kea of another release of Debian is below build/kea, that is asked instead of this system's, without and with threads (MT):
+If the Kea of another release of Debian is below build/kea, that is asked instead of Debian 12's, without and with threads (MT):
     deploy/apt/debian-root trixie build/kea/trixie && chroot build/kea/trixie apt-get install -y kea-dhcp4-server kea-dhcp6-server
 
 Servers and generators go before whatever else the machine does (nice); the disk they share.

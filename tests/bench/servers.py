@@ -28,7 +28,7 @@ POOL = "10.0.0.1-10.31.255.254"   # two million addresses
 LOSS = 0.01
 TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
-KEA = "Kea"                       # that of this system
+KEA = "Kea"                       # that of Debian 12, from deploy/packages
 KEA_ROOTS = SOURCE / "build" / "kea"  # a folder for each other release of Debian
 THREADS = ", MT"                  # ends the name of a Kea with multi-threading: a thread for each core
 OTHER = ", other"                 # ends the name of a server that runs the program of --against
@@ -142,7 +142,7 @@ class PerfdhcpLoad:
         mac = f"mac=0c:01:{base >> 24 & 255:02x}:{base >> 16 & 255:02x}:" \
               f"{base >> 8 & 255:02x}:{base & 255:02x}"
         self.text = run(
-            "ip", "netns", "exec", server.generator, "perfdhcp", "-4", "-l", RELAY, "-b", mac,
+            "ip", "netns", "exec", server.generator, *unpacked("perfdhcp"), "-4", "-l", RELAY, "-b", mac,
             "-r", str(rate), "-R", str(1 << 20), "-p", str(seconds), "-W", "500000",
             "-xit" if timers else "-xi", server.target, check=False)
         sent = [int(n) for n in re.findall(r"sent packets: (\d+)", self.text)]
@@ -348,7 +348,7 @@ class Kea(Server):
         with open(f"{self.files}/kea.json", "w") as f:
             json.dump(configuration, f)
         node = self.lab.nodes[1]
-        words = ["chroot", str(root), program] if root else [program] if shutil.which(program) else unpacked(program)
+        words = ["chroot", str(root), program] if root else unpacked(program)
         with open(f"{self.files}/kea.log", "wb") as log:
             node.process = self.lab.spawn(
                 node.namespace, *words, "-c", f"{folder}/kea.json", output=log,
@@ -368,7 +368,7 @@ def kea_roots():
 
 
 def keas():
-    """Those of other releases if there are any, else that of this system. The first is the one to compare with."""
+    """Those of other releases if there are any, else that of Debian 12. The first is the one to compare with."""
     return list(kea_roots()) or [KEA]
 
 
