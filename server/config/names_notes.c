@@ -1,9 +1,12 @@
 #include "server/config/names_notes.h"
 
 #include <netinet/in.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/own.h"
+#include "storage/lease/name.h"
+#include "storage/settings/names.h"
 
 /*
  * `settings check` queries a resolver only with `--ask`, since a query from a laptop or a pipeline
@@ -90,6 +93,92 @@ void names_notes_collect(struct problem_list *found, const struct settings *s)
     for (unsigned i = 0; i < s->n_networks; i++) {
         found->here.network = (int)i;
         check_names(found, &s->networks[i].names);
+    }
+    found->here = problem_nowhere();
+}
+
+/* Returns the zone in which a reservation of @network gets a name, or NULL if there is none. */
+static const struct names_settings *names_of(
+    const struct network_map *map, const struct network *network)
+{
+    const struct settings *s = network_map_settings(map);
+    const struct names_settings *names = network == NULL ? NULL : network_map_names(map, network);
+
+    for (unsigned i = 0; network == NULL && names == NULL && i < s->n_networks; i++) {
+        names = network_map_names(map, &s->networks[i]);
+    }
+    return names;
+}
+
+bool names_note_of_reservation(
+    const struct network_map *map,
+    const struct network *network,
+    const struct reservation *r,
+    char text[NAMES_NOTE_MAX])
+{
+    const uint8_t *dot = r->hostname.n == 0 ? NULL : memchr(r->hostname.at, '.', r->hostname.n);
+    const struct names_settings *names = dot == NULL ? NULL : names_of(map, network);
+    uint8_t buffer[NAME_LABEL_MAX];
+
+    if (names == NULL) {
+        return false;
+    }
+
+    const struct bytes label = name_label(r->hostname, names->zone, buffer);
+    struct bytes rest = bytes_slice(r->hostname, (size_t)(dot + 1 - r->hostname.at), SIZE_MAX);
+
+    rest.n -= rest.n > 0 && rest.at[rest.n - 1] == '.';
+    if (label.n == 0 || rest.n == 0 || bytes_equal_nocase(rest, names->zone)) {
+        return false;
+    }
+    (void)snprintf(
+        text,
+        NAMES_NOTE_MAX,
+        "its DNS name is %.*s.%.*s, because a host name counts only up to its first dot; write a "
+        "hyphen for the dot to keep the rest",
+        (int)label.n,
+        (const char *)label.at,
+        (int)names->zone.n,
+        (const char *)names->zone.at);
+    return true;
+}
+
+static void check_host_names(
+    struct problem_list *f,
+    const struct network_map *map,
+    const struct network *network,
+    const struct reservation *all,
+    unsigned n)
+{
+    char text[NAMES_NOTE_MAX];
+
+    for (unsigned i = 0; i < n; i++) {
+        if (names_note_of_reservation(map, network, &all[i], text)) {
+            f->here.reservation = (int)i;
+            problem_add(f, "%s", text);
+        }
+    }
+}
+
+void names_notes_of_reservations(struct problem_list *found, const struct network_map *map)
+{
+    const struct settings *s = network_map_settings(map);
+
+    found->here = problem_nowhere();
+    check_host_names(found, map, NULL, s->reservations, s->n_reservations);
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network *n = &s->networks[i];
+
+        found->here = problem_nowhere();
+        found->here.network = (int)i;
+        for (unsigned k = 0; k < n->n_subnets; k++) {
+            found->here.subnet = (int)k;
+            check_host_names(
+                found, map, n, n->subnets[k].reservations, n->subnets[k].n_reservations);
+        }
+        found->here.subnet = -1;
+        found->here.is_in_ipv6 = true;
+        check_host_names(found, map, n, n->ipv6.reservations, n->ipv6.n_reservations);
     }
     found->here = problem_nowhere();
 }

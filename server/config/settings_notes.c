@@ -504,6 +504,7 @@ static int check_all(struct checker *l, const struct settings_file *file, bool w
         check_class_networks(l);
         boot_notes_collect(&l->found, network_map_settings(map));
         names_notes_collect(&l->found, network_map_settings(map));
+        names_notes_of_reservations(&l->found, map);
         if (with_missing) {
             subnet_notes_collect(&l->found, network_map_settings(map));
         }

@@ -382,6 +382,35 @@ TEST(an_option_that_reaches_no_client_is_told)
         0);
 }
 
+TEST(a_reserved_name_that_loses_a_part_in_dns_is_told)
+{
+    static const struct {
+        const char *names, *hostname;
+        unsigned n_notes;
+    } cases[] = {
+        { "",                           "gate.cam",           0 },
+        { "names: {zone: home.arpa}\n", "gate-cam",           0 },
+        { "names: {zone: home.arpa}\n", "gate.Home.arpa",     0 },
+        { "names: {zone: home.arpa}\n", "gate.cam.home.arpa", 1 },
+        { "names: {zone: home.arpa}\n", "gate.cam",           1 },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        char text[TEXT_SIZE];
+
+        (void)snprintf(
+            text,
+            sizeof text,
+            "%snetworks:\n" SUBNET "    reservations:\n"
+            "    - {hw-address: '02:00:00:00:00:01', address: 10.0.0.9, hostname: %s}\n",
+            cases[i].names,
+            cases[i].hostname);
+        assert_int_equal(look_at(text), cases[i].n_notes);
+    }
+    assert_non_null(strstr(notes.list[0].text, "its DNS name is gate.home.arpa"));
+    assert_int_equal(notes.list[0].at.line, 7);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -399,6 +428,7 @@ int main(void)
         cmocka_unit_test(a_boot_file_without_a_server_is_told),
         cmocka_unit_test(many_names_are_shortened_and_many_notes_are_counted),
         cmocka_unit_test(a_zone_that_others_have_and_a_server_on_loopback_are_told),
+        cmocka_unit_test(a_reserved_name_that_loses_a_part_in_dns_is_told),
     };
 
     return cmocka_run_group_tests_name("settings_notes", tests, NULL, NULL);
