@@ -63,6 +63,7 @@ enum finding_kind {
     FINDING_UNLINKED,     /* an interface is in a configured network that no node serves */
     FINDING_LEASED,       /* an interface of a link got its own address by DHCP */
     FINDING_UNSTARTED,    /* a part of the node, in `client_key`, cannot start; `name` says why */
+    FINDING_WAIT,         /* a host lacks its reserved address (server/dhcp/exchange/waits.h) */
 };
 
 /* What clients have shown about a node. These numbers are sent to peers. */

@@ -46,6 +46,9 @@ add_library(exchange STATIC
   v6/recall.c
   v6/reply.c
   v6/turn.c
+  departure.c
+  wait_state.c
+  waits.c
   waiting.c)
 target_include_directories(exchange PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(exchange PUBLIC policy store replication PRIVATE flags)

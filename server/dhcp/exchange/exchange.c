@@ -210,6 +210,7 @@ static void withdraw_all(struct exchanges *x)
     }
     exchange_lending_withdraw(x);
     exchange_recalls_withdraw(x);
+    exchange_waits_withdraw(x);
     for (unsigned i = 0; i < QUARANTINES_MAX; i++) {
         if (x->quarantines[i].is_busy) {
             x->proposer.cancel(x->proposer.data, &x->quarantines[i].proposal);
@@ -290,6 +291,7 @@ void exchanges_tick(struct exchanges *x)
     client_table_forget(x->unrecorded, instant_add_ms(now, -UNRECORDED_MS));
     exchange_admission_tick(x, now);
     exchange_failovers_tick(x, now);
+    exchange_waits_tick(x, now);
     offers_tick(x->offers, now);
     new_clients_tick(x->new_clients, now);
     observed_tick(x->observed, now);

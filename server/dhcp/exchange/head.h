@@ -16,6 +16,7 @@
 #include "server/dhcp/policy/v4/decide.h"
 #include "server/dhcp/policy/v4/offers.h"
 #include "server/dhcp/policy/v4/probed.h"
+#include "storage/lease6/lease.h"
 #include "storage/room.h"
 #include "storage/store_recall.h"
 
@@ -35,6 +36,9 @@
  *   stays.c         what the lease history must learn of those
  *   loan_saver.c    the replies that wait until a lasting run has saved such a lease
  *   recall.c        messages that wait a moment for a hold to be freed
+ *   waits.c         hosts that wait for their reserved address, and the probes that end the wait
+ *   wait_state.c    what such a host waits for
+ *   departure.c     signs that the holder of such an address has left it
  *   client_trace.c  the last messages of each client, for troubleshooting
  *   new_clients.c   announces and counts clients with their first lease
  *   report.c        counters and the log line of each exchange
@@ -515,6 +519,33 @@ bool exchange_is_recalling(const struct exchanges *x, const struct exchange_head
 struct ip_prefix exchange_recalled(const struct exchanges *x, const struct exchange_head *h);
 
 void exchange_recalls_withdraw(struct exchanges *x); /* cancels its proposal */
+
+/* ---- waits.c */
+
+int waits_new(struct waits **ret_waits);
+struct waits *waits_free(struct waits *waits);
+
+/* A message that has left its client without the address or prefix that is reserved for it. */
+struct wait_note {
+    struct ip_prefix at;
+    struct bytes client_key, hardware; /* as in struct finding */
+    struct seconds lease;              /* of what it has got instead */
+    enum probe_kind kind;              /* the probe that reaches the client's link */
+    struct ip relay;                   /* must answer a ping for silence to count; or IP_NONE */
+    bool is_occupied;                  /* a probe has found a host without a lease there */
+};
+
+void exchange_note_wait(
+    struct exchanges *x, const struct exchange_head *h, const struct wait_note *note);
+void exchange_waits_tick(struct exchanges *x, struct instant now);
+void exchange_waits_withdraw(struct exchanges *x); /* cancels its probes and proposals */
+
+/* ---- departure.c */
+
+/* Return the cluster time of the last sign that the holder of @row has left that address, which is
+ * reserved for another host; 0 if there is none since its last renewal. */
+struct instant exchange_departure4(const struct exchanges *x, const struct lease *row);
+struct instant exchange_departure6(const struct exchanges *x, const struct lease6 *row);
 
 /* ---- report.c */
 

@@ -38,6 +38,13 @@ const struct reason_spec *reason_spec(enum reason reason);
 /* Looks up a reason by the name that a peer has sent. Returns NULL if this version lacks it. */
 const struct reason_spec *reason_named(struct bytes name);
 
+/* Returns whether @reason says that the network has no address for a client that asks anew. */
+static inline bool reason_is_lack(enum reason reason)
+{
+    return reason == REASON_POOL_EXHAUSTED || reason == REASON_NOT_ADMITTED ||
+           reason == REASON_RESERVED_NOT_FREE;
+}
+
 enum verdict {
     VERDICT_SILENT,
     VERDICT_OFFER,           /* OFFER; needs no log entry */

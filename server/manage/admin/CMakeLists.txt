@@ -232,6 +232,7 @@ add_library(admin STATIC
   status/status_json.c
   status/storage.c
   status/unstarted.c
+  status/waits.c
   status/verdict.c
   status/verdict_clients.c
   status/verdict_networks.c

@@ -13,7 +13,7 @@ import { verbatim } from "./verbatim.js";
 import { ago, clock, day, exact, plural, prose, sentence } from "./words.js";
 
 export const every = 10000;
-export const watch = (status) => [status.n_waiting, status.rogue_servers.map((r) => r.hw_address)];
+export const watch = (status) => [status.n_waiting, status.waits.map((w) => w.cause), status.rogue_servers.map((r) => r.hw_address)];
 export const load = ({ rest: [id] }) => ask(`/v1/machines/${encodeURIComponent(id)}/story`);
 
 const verdict = (kind, title, ...content) => h("section", { class: `verdict ${kind}` }, h("strong", {}, title), content);
@@ -25,12 +25,16 @@ function truth(m) {
     other && h("p", { class: "row" }, link("Show the server", to("stranger", other.network, other.server), "button white")));
   if (m.blocked) return verdict("", m.blocks.every((b) => b.network) ? "It gets no address where it is blocked." : "It gets no address.",
     m.blocks.map((b) => h("p", {}, blockedBy(b), b.origin !== "file" && [", ", ago(b.put_at)], b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
-  if (!r) return null;
+  if (!r || (r.reason === "RESERVED_NOT_FREE" && m.waits.length > 0)) return null;
   if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.",
     h("p", {}, "Unless you have unblocked it since, a class in ", link("the settings", to("settings", { part: "classes" })), " blocks it, and it still gets no address."));
   const { title, words, cure } = reasonOf(r);
   return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, cure && h("p", { class: "row" }, cure));
 }
+
+const waits = (m) => m.waits.map((w) => verdict("", `It does not have its reserved address ${w.address}.`,
+  h("p", {}, prose(sentence(w.text))), h("p", { class: "quiet" }, prose(sentence(w.next))),
+  w.cause === "leased" && h("p", { class: "row" }, link("Show that client", to("machine", w.holder), "button white"))));
 
 // Draws the last seven days by the clock of the browser.
 function week({ hours, hours_from: from }) {
@@ -89,6 +93,7 @@ export function render(data) {
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, verbatim(nameOf(m))), h("p", { class: "row" },
       h("span", {}, lamp(m), " ", m.seen_at ? [m.refused ? "Asked " : m.online ? "Online, seen " : "Last seen ", ago(m.seen_at)] : m.first_seen_at ? "Not seen recently" : "Never seen"), chips(m))),
     h("p", { class: "row" }, machineActs(m))),
+    waits(m),
     truth(m),
     h("div", { class: "halves machine-halves" },
       h("div", { class: "stack" },

@@ -13,6 +13,8 @@ const full = (r) => [`${r.network} is full`, settings("Add addresses", r.network
 const taken = (r) => ["Another host has the address", r.address && ["Show the address", to("address", r.address)]];
 const REASONS = {
   POOL_EXHAUSTED: full, NO_AUTO_CONFIG: full, DECLINED: taken, IN_QUARANTINE: taken, LEASED_TO_OTHER: taken,
+  RESERVED_NOT_FREE: () => ["Its reserved address is not free"],
+  NOT_ADMITTED: (r) => [`No pool of ${r.network} admits it`, settings("Open the settings", r.network)],
   BLOCKED: () => ["Blocked"],
   OFFERS_IGNORED: () => ["Offers do not reach it"],
   NO_MAJORITY: () => [isSingle() ? "The node did not serve" : "No quorum", ["See why", "home"]],

@@ -183,14 +183,21 @@ TEST(rule_40_who_could_make_up_an_address_is_told_not_to_when_none_is_free)
     client_assert_reply(&node, MESSAGE_OFFER, IP4_ANY);
     assert_true(bytes_equal(
         message_option(client_last_reply(&node), OPTION_AUTO_CONFIG), bytes_of("\0", 1)));
-    assert_int_equal(count_of(REASON_NO_AUTO_CONFIG), 1);
     msg.auto_config = (struct bytes){ 0 };
     assert_int_equal(client_send(&node, msg), 0); /* it did not ask */
     node.lan.subnets[0].options = (struct option_list){ .n = 0 };
     apply();
     msg.auto_config = bytes_of("\1", 1);
     assert_int_equal(client_send(&node, msg), 0); /* it may */
-    assert_int_equal(count_of(REASON_POOL_EXHAUSTED), 2);
+    assert_int_equal(count_of(REASON_NOT_ADMITTED), 3);
+
+    node.lan.subnets[0].n_pools = 1;
+    node.lan.pools[0].range.last = node.lan.pools[0].range.first;
+    node.lan.pools[0].n_excludes = 0;
+    be_v6_mostly();
+    (void)client_get_lease(&node, 1);
+    assert_int_equal(client_send(&node, msg), 1);
+    assert_int_equal(count_of(REASON_NO_AUTO_CONFIG), 1);
 }
 
 TEST(rule_61_the_next_stage_of_a_machine_is_offered_what_the_last_did_not_take_up)

@@ -84,7 +84,7 @@ TEST(the_device_at_a_port_keeps_its_address_while_it_answers)
     assert_int_equal(
         say((struct client_message){ .type = MESSAGE_DISCOVER, .client = SECOND }, relay), 0);
     one_node_probed(&node, &(struct hardware){ .n = 0 });
-    assert_int_equal(count_of(REASON_POOL_EXHAUSTED), 1);
+    assert_int_equal(count_of(REASON_RESERVED_NOT_FREE), 1);
     (void)say(client_renewing(FIRST, lan_address(1, 10)), relay);
     one_node_commit(&node);
     client_assert_reply(&node, MESSAGE_ACK, lan_address(1, 10));

@@ -435,6 +435,21 @@ TEST(a_relay_that_the_settings_do_not_know_is_told_once_for_all_behind_it_while_
         "warning: lan: clients behind the relay 10.9.0.1 get no address: why; do\n");
 }
 
+#define WAIT(seconds)                                                                           \
+    "{'network': 'lan', 'hostname': 'pc', 'address': '10.0.0.9', 'text': 'why', 'next': 'do', " \
+    "'waited_s': " #seconds "}"
+
+TEST(only_a_long_wait_for_a_reserved_address_is_told_and_once_for_a_network)
+{
+    assert_string_equal(
+        alerts_with("'majority': true,", "'majority': true, 'waits': [" WAIT(300) "],"), "");
+    assert_string_equal(
+        alerts_with(
+            "'majority': true,", "'majority': true, 'waits': [" WAIT(400) ", " WAIT(301) "],"),
+        "warning: lan: a host has asked more than five minutes ago, and still does not have its "
+        "reserved address\n");
+}
+
 TEST(a_node_that_does_not_hear_the_clients_is_told_with_the_next_step)
 {
     assert_non_null(strstr(
@@ -520,7 +535,8 @@ TEST(every_kind_has_a_title_and_a_cure)
         assert_int_equal(
             status.alerts.at[0].intended,
             kind == ALERT_IS_HEADROOM_SHORT || kind == ALERT_IS_NO_FAILOVER ||
-                kind == ALERT_IS_RELAY_UNROUTED || kind == ALERT_IS_REPLIES_LOST);
+                kind == ALERT_IS_RELAY_UNROUTED || kind == ALERT_IS_REPLIES_LOST ||
+                kind == ALERT_IS_RESERVATION_UNMET);
         json_decref(alerts);
     }
     arena_deinit(&arena);
@@ -696,6 +712,7 @@ int main(void)
         cmocka_unit_test(what_the_nodes_have_found_in_a_network_is_told_as_they_say),
         cmocka_unit_test(
             a_relay_that_the_settings_do_not_know_is_told_once_for_all_behind_it_while_it_is_heard),
+        cmocka_unit_test(only_a_long_wait_for_a_reserved_address_is_told_and_once_for_a_network),
         cmocka_unit_test(a_node_that_does_not_hear_the_clients_is_told_with_the_next_step),
         cmocka_unit_test(settings_that_are_on_the_way_are_no_alarm),
         cmocka_unit_test(what_is_critical_stands_first),

@@ -7,6 +7,7 @@
 #include "server/dhcp/exchange/v4/parts.h"
 #include "server/dhcp/policy/v4/client_classes.h"
 #include "server/dhcp/policy/v4/no_address.h"
+#include "server/dhcp/policy/v4/stand_in4.h"
 #include "storage/lease/limit.h"
 #include "storage/state/lineage.h"
 
@@ -211,6 +212,19 @@ static void find_home(const struct exchanges *x, struct exchange4 *e)
     }
 }
 
+/* Amends the decision for a client that matches a reservation, and may not get its address. */
+static void decide_for_reserved(
+    struct exchanges *x, struct exchange4 *e, struct decide_facts *facts)
+{
+    if (is_displaced(x, e)) {
+        exchange4_classify(x, e);
+        facts->classes = e->classes;
+        decide_request(facts, &e->head.decision, &e->grant);
+    } else {
+        stand_in4_apply(facts, &e->head.decision, &e->grant);
+    }
+}
+
 void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant cluster_time)
 {
     struct instant recovered_at;
@@ -233,6 +247,7 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
         .server_id = server_id_for(x, e, server_id, e->request.address),
         .share = order_share_of(&e->head.view),
         .is_alone = e->head.turn.is_alone,
+        .is_last_side = e->head.turn.is_alone && !order_may_have_other_side(&e->head.view),
         .headroom = headroom_of(x, e),
         .is_losing_quorum = e->head.view.is_losing_quorum,
         .lender = exchange4_lender(x, e),
@@ -252,10 +267,8 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
     };
 
     decide_request(&facts, &e->head.decision, &e->grant);
-    if (is_displaced(x, e)) {
-        exchange4_classify(x, e);
-        facts.classes = e->classes;
-        decide_request(&facts, &e->head.decision, &e->grant);
+    if (decide_has_reservation(facts.map, &e->request)) {
+        decide_for_reserved(x, e, &facts);
     }
     e->server_id = server_id_for(x, e, server_id, e->grant.address);
     e->subnet = NULL;

@@ -341,7 +341,7 @@ void exchange4_act(struct exchanges *x, struct exchange4 *e, struct instant clus
     }
     switch (e->head.decision.verdict) {
     case VERDICT_SILENT:
-        if (e->head.decision.reason == REASON_POOL_EXHAUSTED) {
+        if (reason_is_lack(e->head.decision.reason)) {
             observed_remove(x->observed, e->head.key); /* no peer is to blame for this wait */
         }
         break;

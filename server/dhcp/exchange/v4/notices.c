@@ -159,6 +159,23 @@ static void note_refusal(struct exchanges *x, const struct exchange4 *e, enum re
     findings_note(x->findings, &found, e->head.now);
 }
 
+static void note_wait(struct exchanges *x, const struct exchange4 *e)
+{
+    const struct request *q = &e->request;
+    const bool is_on_link = !q->is_off_link && ip4_is_any(q->relay) && ip4_is_any(q->link);
+    const struct wait_note note = {
+        .at = ip_prefix_of_host4(e->grant.awaited),
+        .client_key = q->client,
+        .hardware = client_id_of_hardware(&e->message.header.hardware),
+        .lease = e->grant.lease,
+        .kind = is_on_link ? PROBE_ARP : PROBE_ICMP,
+        .relay = ip4_is_any(q->relay) ? IP_NONE : ip_of4(q->relay),
+        .is_occupied = exchange4_is_usurped(x, e, e->grant.awaited),
+    };
+
+    exchange_note_wait(x, &e->head, &note);
+}
+
 /* Returns whether @e has got an OFFER with option 108, which it must not accept (RFC 8925 3.2). */
 static bool is_v6_only(const struct exchange4 *e)
 {
@@ -271,6 +288,9 @@ void exchange4_report(struct exchanges *x, const struct exchange4 *e)
     if (e->has_request && !e->is_skipped) {
         client_trace_note(x->traces, &e->head, q->kind, e->grant.address, q->parameters);
         note_refusal(x, e, e->head.decision.reason);
+        if (!ip4_is_any(e->grant.awaited) && !request_is_probe(q)) {
+            note_wait(x, e);
+        }
         if (is_for_the_fastest(e)) {
             exchange_note_failover(x, &e->head);
             note_answer(x, e);

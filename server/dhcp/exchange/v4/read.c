@@ -1,9 +1,11 @@
 #include "base/hash.h"
+#include "base/printable.h"
 #include "proto/dhcp/client_id.h"
 #include "proto/dhcp/option.h"
 #include "proto/dhcp/query.h"
 #include "server/dhcp/exchange/lending.h"
 #include "server/dhcp/exchange/v4/parts.h"
+#include "storage/lease/limit.h"
 
 /* Parses a DHCPv4 datagram into a request, and finds the client's network. */
 
@@ -222,6 +224,41 @@ static struct exchange_ingress ingress_of(const struct exchanges *x, const struc
     };
 }
 
+/* Some clients send the type 0 before a client identifier that is text (RFC 2132 9.14), and other
+ * servers store the text alone. Knows the client by that, if a reservation or its lease has it. */
+static void prefer_bare_id(const struct exchanges *x, struct request *q)
+{
+    if (q->client.n < 3 || q->client.at[0] != 0) {
+        return;
+    }
+
+    const struct network_map *map = store_map(x->store);
+    struct request bare = *q;
+    struct lease row;
+
+    bare.client = bytes_slice(q->client, 1, q->client.n);
+
+    const struct client_identity as_sent = decide_identity(q), as_text = decide_identity(&bare);
+    const struct lease_client client = exchange4_client(x, &bare);
+    const struct subnet *const *subnets = x->current->scope.subnets;
+    bool is_known = limit_last_of_mac(store_leases(x->store), &client, &row) &&
+                    bytes_equal(row.client_key, bare.client);
+
+    for (unsigned i = 0; i < x->current->scope.n; i++) {
+        const struct reservation *own =
+            network_map_reservation_of_client(map, subnets[i], &as_sent);
+        const struct reservation *r = network_map_reservation_of_client(map, subnets[i], &as_text);
+
+        if (own != NULL && own->client_id.n > 0) {
+            return;
+        }
+        is_known = is_known || (r != NULL && r->client_id.n > 0);
+    }
+    if (is_known && is_printable(bare.client)) {
+        *q = bare;
+    }
+}
+
 /* Finds the client's network, key and address. Returns REASON_NONE, or why that failed. */
 static enum reason resolve(const struct exchanges *x, struct exchange4 *e)
 {
@@ -234,6 +271,7 @@ static enum reason resolve(const struct exchanges *x, struct exchange4 *e)
     }
     e->head.network = e->scope.network;
     scope_know_client(&e->scope, store_level(x->store), q);
+    prefer_bare_id(x, q);
     q->is_off_link = !bytes_equal(e->head.network->name, e->head.arrival.network);
     recall_agent_info(x, e);
     e->head.key =

@@ -3,6 +3,7 @@
 
 #include "base/event.h"
 #include "base/writer.h"
+#include "proto/dhcp/client_id.h"
 #include "server/dhcp/exchange/v6/parts.h"
 
 /* Log lines, events and findings about DHCPv6 exchanges and their clients. */
@@ -209,6 +210,18 @@ static void note_refusal(struct exchanges *x, const struct exchange6 *e)
     findings_note(x->findings, &found, e->head.now);
 }
 
+static void note_wait(struct exchanges *x, const struct exchange6 *e)
+{
+    const struct wait_note note = {
+        .at = ip_prefix_of6(e->plan.awaited),
+        .client_key = e->requester.client.duid,
+        .hardware = client_id_of_hardware(&e->hardware),
+        .lease = e->plan.n > 0 ? e->plan.at[0].times.valid : (struct seconds){ 0 },
+    };
+
+    exchange_note_wait(x, &e->head, &note);
+}
+
 /* ---- Every exchange */
 
 /* Returns the first address or prefix that @e concerns; its length is 0 if there is none. */
@@ -262,6 +275,9 @@ void exchange6_report(struct exchanges *x, const struct exchange6 *e)
         client_trace_note6(x->traces, &e->head, e->kind, lease_of(e));
         note_refusal(x, e);
         report_refused_handover(x, e);
+        if (e->plan.awaited.length > 0) {
+            note_wait(x, e);
+        }
     }
     if (verdict == VERDICT_OFFER || verdict == VERDICT_PROPOSE_BIND) {
         exchange_note_failover(x, &e->head);

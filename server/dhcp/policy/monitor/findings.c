@@ -47,23 +47,33 @@ struct findings {
 DEFINE_SEEDED_BLOCK(findings);
 
 /* The subject of a finding is a client's identifier, a server's IP and MAC address, or the address
- * in conflict. */
+ * in conflict. That of a wait includes the reserved address. */
 static uint64_t hash_of(const struct findings *f, uint32_t node, const struct finding *one)
 {
     const uint32_t numbers[] = {
         node,
         one->kind,
         one->kind == FINDING_ROGUE_SERVER ? one->server.value : 0,
-        one->kind == FINDING_CONFLICT ? one->address.value : 0,
+        one->kind == FINDING_CONFLICT || one->kind == FINDING_WAIT ? one->address.value : 0,
     };
     struct bytes mac = one->kind == FINDING_ROGUE_SERVER ? one->hardware : bytes_of(NULL, 0);
     uint64_t hash = hash64(mac, hash64(bytes_of(numbers, sizeof numbers), f->seed));
 
+    hash = one->kind == FINDING_WAIT ? hash64(one->relay6, hash) : hash;
     return hash64(one->client_key, hash64(one->network, hash)) | 1;
+}
+
+/* There can be many of these, so they are gossiped in turns. */
+static bool is_of_client(uint32_t kind)
+{
+    return kind == FINDING_REFUSED || kind == FINDING_WAIT;
 }
 
 static int64_t life_of(uint32_t kind)
 {
+    if (kind == FINDING_WAIT) {
+        return FINDINGS_WAIT_MS;
+    }
     return kind == FINDING_REFUSED ? FINDINGS_CLIENT_MS : FINDINGS_OTHER_MS;
 }
 
@@ -139,7 +149,7 @@ void findings_note(struct findings *f, const struct finding *one, struct instant
     f->heads[i].at = now;
     f->noted[i / 64] |= UINT64_C(1) << i % 64;
     f->heads[i].is_in_turn = is_known && f->heads[i].is_in_turn;
-    f->heads[i].is_unsent = one->kind == FINDING_REFUSED && (!is_known || f->heads[i].is_unsent);
+    f->heads[i].is_unsent = is_of_client(one->kind) && (!is_known || f->heads[i].is_unsent);
     f->bodies[i].since = is_known ? f->bodies[i].since : now;
     f->bodies[i].finding.count = count + (count < UINT32_MAX);
 }
@@ -215,10 +225,7 @@ static void take_turn(
  * refusals in their first turn, so that a burst gets through, then repeated ones. ROUNDS: none. */
 static unsigned round_of(const struct head *h, struct instant now)
 {
-    return h->kind != FINDING_REFUSED   ? 0
-           : h->is_in_turn              ? 1
-           : now.ms - h->at.ms < NEW_MS ? 2
-                                        : ROUNDS;
+    return !is_of_client(h->kind) ? 0 : h->is_in_turn ? 1 : now.ms - h->at.ms < NEW_MS ? 2 : ROUNDS;
 }
 
 /* Also repeats old findings, because a message may be lost and a restarted peer knows nothing. */

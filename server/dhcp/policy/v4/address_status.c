@@ -112,7 +112,18 @@ static bool is_owned(const struct decide_facts *f, const struct address_status *
            (network_map_is_named(f->map, s->address) || pick_is_kept(f, s->address, KEPT_BY_OWNER));
 }
 
-/* Returns whether the client has replaced the holder of its reserved address. Only a DISCOVER leads
+/* Returns whether @row is of another MAC address that its reservation lists, and the host may have
+ * left that interface: it has just connected by this one, or the other's lease has ended. */
+static bool may_have_changed_interface(const struct decide_facts *f, const struct lease *row)
+{
+    return network_map_reservation_of_address(f->map, row->address)->n_other_macs > 0 &&
+           lease_period_is_for_client(&row->period, f->now) &&
+           !bytes_equal(row->hw_address, decide_client(f).hw_address) &&
+           (f->request->kind == REQUEST_INIT_REBOOT ||
+            !lease_period_is_running(&row->period, f->now));
+}
+
+/* Returns whether the client may succeed the holder of its reserved address. Only a DISCOVER leads
  * to the probe, so the client has to give up the address that it has got meanwhile. */
 static bool may_succeed_host(const struct decide_facts *f)
 {
@@ -121,7 +132,7 @@ static bool may_succeed_host(const struct decide_facts *f)
 
     return f->request->kind != REQUEST_SELECTING && !f->is_alone && pick_own(f, &reserved) == 0 &&
            lease_table_find(f->leases, reserved.address, &row) &&
-           hold_is_replaced(&row.period, f->now);
+           (hold_is_replaced(&row.period, f->now) || may_have_changed_interface(f, &row));
 }
 
 /* Returns whether another free address in the network is reserved for the

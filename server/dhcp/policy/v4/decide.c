@@ -251,14 +251,35 @@ static struct decision over_limit(const struct decide_facts *f, struct grant *re
     return (struct decision){ .verdict = VERDICT_OFFER, .reason = REASON_OFFERED };
 }
 
+static bool has_admitting_pool(const struct decide_facts *f)
+{
+    for (unsigned i = 0; i < f->scope->n; i++) {
+        for (unsigned k = 0; k < f->scope->subnets[i]->n_pools; k++) {
+            if (pool_admits(&f->scope->subnets[i]->pools[k], &f->classes)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Says why the allocator has found no address. */
+static struct decision lack(const struct decide_facts *f, struct grant *ret_grant)
+{
+    ret_grant->address = pick_reserved_address(f);
+    if (has_admitting_pool(f)) {
+        return silence(REASON_POOL_EXHAUSTED);
+    }
+    return silence(ip4_is_any(ret_grant->address) ? REASON_NOT_ADMITTED : REASON_RESERVED_NOT_FREE);
+}
+
 /* DHCPDISCOVER (RFC 2131 4.3.1). */
 static struct decision discover(const struct decide_facts *f, struct grant *ret_grant)
 {
     struct allocation a;
 
     if (pick_address(f, &a) != 0) {
-        ret_grant->address = pick_reserved_address(f);
-        return silence(REASON_POOL_EXHAUSTED);
+        return lack(f, ret_grant);
     }
 
     struct address_status s = address_status_of(f, a.address);
@@ -490,22 +511,21 @@ static struct decision bootp(const struct decide_facts *f, struct grant *ret_gra
     case BOOTP_STATIC:
         return bootp_static(f, ret_grant);
     case BOOTP_DYNAMIC:
-        return pick_address(f, &a) == 0 ? bind_at(f, a.address, ret_grant)
-                                        : silence(REASON_POOL_EXHAUSTED);
+        return pick_address(f, &a) == 0 ? bind_at(f, a.address, ret_grant) : lack(f, ret_grant);
     }
     return silence(REASON_BOOTP_OFF);
 }
 
-/* Under `match-client-id: no`, also checks the client identifier that is otherwise ignored. */
+/* Also checks the client identifier as it was sent, if the client is known by another key. */
 static bool is_client_blocked(const struct decide_facts *f)
 {
     const struct message *message = f->request->message;
     struct bytes hardware = hardware_address(&message->header.hardware);
+    struct bytes sent = message_option(message, OPTION_CLIENT_IDENTIFIER);
 
     return network_map_is_client_blocked(f->map, f->request->client, hardware) ||
-           (f->scope->network->ignores_client_id &&
-            network_map_is_client_blocked(
-                f->map, message_option(message, OPTION_CLIENT_IDENTIFIER), hardware));
+           (sent.n > 0 && sent.at != f->request->client.at &&
+            network_map_is_client_blocked(f->map, sent, hardware));
 }
 
 /* A blocked client may still RELEASE or DECLINE; all its other messages are ignored. */

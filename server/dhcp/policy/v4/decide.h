@@ -38,7 +38,8 @@ struct decide_facts {
     int64_t elapsed_ms;   /* how long the client has waited */
     struct ip4 server_id; /* option 54 of the reply */
     struct order_share share;
-    bool is_alone; /* this node has no quorum */
+    bool is_alone;     /* this node has no quorum */
+    bool is_last_side; /* and no other nodes can have one */
     struct headroom_facts headroom;
     bool is_losing_quorum; /* a Bind would probably get no result */
     struct lender lender;
@@ -75,6 +76,7 @@ struct grant {
     bool was_pinged;         /* it is in quarantine for the client's own answer to a ping */
     bool is_last_resort;     /* a handover without an alternative, or of an ended lease */
     struct ip4 holder_relay; /* the relay of the lease that is taken over */
+    struct ip4 awaited; /* the reserved address that the client cannot have yet (stand_in4.h) */
 };
 
 /* Sets the verdict with its reason, and the address and lease times that it concerns. */

@@ -221,6 +221,24 @@ static struct decision serve(const struct decide_facts *f, struct grant *ret_gra
                        : (struct decision){ VERDICT_ACK_IN_HOLD, reason, is_known };
 }
 
+/* A BOOTP client keeps its address for ever, which no loan covers. So it gets only one that the log
+ * has promised it without end, and only if no majority can have ended that promise since. */
+static struct decision serve_bootp(const struct decide_facts *f, struct grant *ret_grant)
+{
+    const enum bootp_mode mode = f->scope->network->bootp;
+    struct search q = { .f = f };
+
+    visit_own(&q);
+    if (!f->is_last_side || q.fit != FIT_BOUND || !instant_is_never(q.best.row.expires_at) ||
+        mode == BOOTP_NONE || (mode == BOOTP_STATIC && !q.best.is_reserved_for_client)) {
+        return silence(REASON_NO_MAJORITY);
+    }
+    *ret_grant = grant_of(f, &q.best);
+    ret_grant->was_clients = !can_probe_own(f, q.best.subnet);
+    ret_grant->needs_probe = true;
+    return (struct decision){ VERDICT_ACK_IN_HOLD, REASON_GIVEN_IN_HOLD, true };
+}
+
 /* ---- Dispatch */
 
 /* Only the lender knows the client of a spare address until that is in the log. A client that
@@ -247,6 +265,8 @@ bool in_hold_decide(
     *ret_decision = silence(REASON_NO_MAJORITY);
     if (serves && (f->is_alone || f->is_losing_quorum || names_spare)) {
         *ret_decision = serve(f, ret_grant);
+    } else if (f->headroom.serves && f->is_alone && kind == REQUEST_BOOTP) {
+        *ret_decision = serve_bootp(f, ret_grant);
     }
     if (ret_decision->verdict != VERDICT_SILENT) {
         return true;

@@ -11,7 +11,7 @@ static bool is_to_get_an_address(const struct decision *d)
 
 static bool gets_none(const struct decision *d)
 {
-    return d->verdict == VERDICT_SILENT && d->reason == REASON_POOL_EXHAUSTED;
+    return d->verdict == VERDICT_SILENT && reason_is_lack(d->reason);
 }
 
 static bool can_do_without(const struct request *request, const struct decision *d)
@@ -67,7 +67,7 @@ void no_address_apply(
     } else if (is_v6_only) {
         d->verdict = VERDICT_OFFER; /* it will not be requested; no rapid commit */
     } else if (could_make_one_up(request, d) && is_forbidden_to_make_one_up(choice)) {
-        offer_nothing(d, REASON_NO_AUTO_CONFIG);
+        offer_nothing(d, d->reason == REASON_POOL_EXHAUSTED ? REASON_NO_AUTO_CONFIG : d->reason);
     } else if (is_probed_in_vain(request, d)) {
         offer_nothing(d, d->reason);
     }

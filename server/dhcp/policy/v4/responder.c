@@ -175,7 +175,8 @@ static enum reason serving_alone(const struct responder_facts *f, struct respond
 {
     const enum request_kind kind = f->request->kind;
 
-    if (kind == REQUEST_RELEASE || kind == REQUEST_DECLINE || kind == REQUEST_BOOTP) {
+    if (kind == REQUEST_RELEASE || kind == REQUEST_DECLINE ||
+        (kind == REQUEST_BOOTP && order_may_have_other_side(f->view))) {
         return REASON_NO_MAJORITY;
     }
     if (kind == REQUEST_RENEWING || (kind == REQUEST_SELECTING && v->turn.reason == REASON_NONE) ||

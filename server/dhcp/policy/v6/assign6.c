@@ -1,5 +1,6 @@
 #include "server/dhcp/policy/v6/assign6.h"
 
+#include "server/dhcp/policy/stand_in.h"
 #include "server/dhcp/policy/v6/doubt6.h"
 #include "server/dhcp/policy/v6/renumber6.h"
 #include "storage/lease/hold.h"
@@ -125,6 +126,69 @@ void assign6_repeat(struct assignment6 *g)
     g->plan->n_items = 0;
 }
 
+/* ---- Waiting for what is reserved */
+
+/* Returns whether the plan gives @p, or a host that matches the client's reservation has it. */
+static bool is_with_host(const struct assignment6 *g, struct prefix6 p)
+{
+    const struct lease6_context *c = &g->f->context;
+    const struct requester6 *a = g->f->requester;
+    struct lease6 row;
+
+    return plan6_gives(g->plan, p) ||
+           (lease6_table_find(c->leases, p, &row) && lease_period_is_running(&row.period, c->now) &&
+            rules6_reservation_of(c->map, a->network, &row.client) == a->reservation);
+}
+
+/* Finds what the client lacks of its reservation: the address in @subnet or, if that is NULL, a
+ * prefix. Returns false, with *@ret_awaited unchanged, if it lacks nothing. */
+static bool awaits(
+    const struct assignment6 *g, const struct subnet6 *subnet, struct prefix6 *ret_awaited)
+{
+    const struct reservation *r = requester6_as_host(g->f->requester);
+    struct prefix6 address = { .length = IP6_BITS };
+
+    if (r == NULL) {
+        return false;
+    }
+
+    const struct prefix6 *reserved = subnet == NULL ? r->prefixes : &address;
+    const unsigned n =
+        subnet == NULL ? r->n_prefixes : reservation_address6(r, subnet, &address.address);
+
+    for (unsigned i = 0; i < n; i++) {
+        if (is_with_host(g, reserved[i])) {
+            return false;
+        }
+    }
+    if (n > 0) {
+        *ret_awaited = reserved[0];
+    }
+    return n > 0;
+}
+
+struct seconds assign6_valid(struct assignment6 *g, const struct verdict6 *v, struct seconds usual)
+{
+    return !v->is_reserved && !v->location.is_ending &&
+                   awaits(g, v->location.subnet, &g->plan->awaited)
+               ? stand_in_time(usual, ipv6_of(g)->on_move)
+               : usual;
+}
+
+bool assign6_must_move(const struct assignment6 *g, struct prefix6 p)
+{
+    const struct reservation *r = network6_reservation_of(g->f->context.map, p);
+    struct prefix6 awaited;
+
+    if (r != NULL || g->f->requester->reservation == NULL) {
+        return r != NULL && r != g->f->requester->reservation;
+    }
+
+    const struct subnet6 *subnet = network6_locate(g->f->context.map, p).subnet;
+
+    return subnet != NULL && awaits(g, subnet, &awaited);
+}
+
 /* ---- Assigning */
 
 /* After a recovery, returns whether the client may use a lease of the IA besides @p: this cluster
@@ -183,7 +247,8 @@ static bool may_be_handed_over(const struct assignment6 *g, const struct verdict
 static void bind(struct assignment6 *g, struct prefix6 p, const struct verdict6 *v)
 {
     const struct times6 times = assign6_times(g, &v->location);
-    const struct lifetimes6 lifetimes = renumber6_lifetimes(g->f, p, &times, times.valid.default_);
+    const struct lifetimes6 lifetimes =
+        renumber6_lifetimes(g->f, p, &times, assign6_valid(g, v, times.valid.default_));
     const struct seconds valid = lifetimes.valid;
     const struct planned6 lease = {
         .prefix = p,
@@ -470,10 +535,26 @@ static bool has_pools(const struct assignment6 *g, const struct subnet6 *subnet)
     return subnet != NULL && subnet->n_pools > 0 && !renumber6_is_deprecated(g->f, subnet->prefix);
 }
 
-/* Returns why the IA gets nothing, and notes an exhausted pool in the plan. */
+static bool has_admitting_pool(const struct assignment6 *g, const struct subnet6 *subnet)
+{
+    const struct network6 *n = ipv6_of(g);
+
+    for (unsigned i = 0; i < (subnet == NULL ? n->n_delegations : subnet->n_pools); i++) {
+        if (classes_admit(
+                subnet == NULL ? &n->delegations[i].classes : &subnet->pools[i].classes,
+                &g->f->requester->classes)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns why the IA gets nothing, and notes in the plan what it lacks. */
 static enum reason note_lack(
     struct assignment6 *g, const struct subnet6 *subnet, enum outcome outcome)
 {
+    const bool is_awaiting = awaits(g, subnet, &g->plan->awaited);
+
     if (outcome == OUTCOME_LIMITED) {
         return REASON_LIMITED;
     }
@@ -481,7 +562,10 @@ static enum reason note_lack(
         return REASON_LEASED_TO_OTHER;
     }
     if (!has_pools(g, subnet)) {
-        return REASON_NO_POOL;
+        return is_awaiting ? REASON_RESERVED_NOT_FREE : REASON_NO_POOL;
+    }
+    if (!has_admitting_pool(g, subnet)) {
+        return is_awaiting ? REASON_RESERVED_NOT_FREE : REASON_NOT_ADMITTED;
     }
     if (subnet != NULL) {
         g->plan->full_subnet = subnet->prefix;

@@ -28,6 +28,14 @@ void assign6_leases(struct assignment6 *g);
 struct times6 assign6_times(const struct assignment6 *g, const struct location6 *location);
 bool assign6_admits(const struct assignment6 *g, const struct location6 *location);
 
+/* Returns the valid lifetime for the lease of @v: @usual, or that of a stand-in if the client waits
+ * for what is reserved for it (server/dhcp/policy/stand_in.h). Notes that wait in the plan. */
+struct seconds assign6_valid(struct assignment6 *g, const struct verdict6 *v, struct seconds usual);
+
+/* Returns whether the client has to leave the address @p, because a reservation gives it another
+ * one, or gives @p to another client. */
+bool assign6_must_move(const struct assignment6 *g, struct prefix6 p);
+
 bool assign6_is_renewal(const struct assignment6 *g); /* a RENEW or REBIND */
 
 /* Returns whether this node can rely on the hold of @row, which the client renews. */

@@ -4,6 +4,7 @@
 
 #include "proto/dhcp6/option.h"
 #include "proto/option/domain.h"
+#include "server/dhcp/policy/stand_in.h"
 #include "storage/settings/names.h"
 
 struct choosing {
@@ -77,6 +78,16 @@ static void add_refresh(struct chosen *c, const struct network6 *n)
     }
 }
 
+/* A client without any lease would solicit ever more rarely, up to once an hour (RFC 9915 7.6). */
+static void add_retry(struct chosen *c, const struct plan6 *plan)
+{
+    static const uint8_t seconds[] = { 0, 0, 0, STAND_IN_S / 2 };
+
+    if (plan->awaited.length > 0 && plan->n_items == 0 && c->n < CHOSEN_MAX) {
+        chosen_add(c, OPTION6_SOL_MAX_RT, false, bytes_of(seconds, sizeof seconds));
+    }
+}
+
 void choose6_options(
     const struct network_map *map,
     const struct requester6 *requester,
@@ -107,5 +118,6 @@ void choose6_options(
     c.chosen->n_withheld = 0;
     scopes_visit(&scopes, visit, &c);
     add_refresh(c.chosen, &requester->network->ipv6);
+    add_retry(c.chosen, plan);
     add_zone(ret_options, network_map_names(map, requester->network));
 }

@@ -132,9 +132,10 @@ static bool names_off_link(const struct assignment6 *g)
     const struct prefix6 *items = request6_items(current_request(g), ia);
 
     for (unsigned i = 0; ia->kind == IA_ADDRESSES && i < ia->n_items; i++) {
-        /* After Success for a CONFIRM, the client would go on preferring a deprecated address. */
-        if (assign6_is_off_link(g, items[i]) || (current_request(g)->kind == REQUEST6_CONFIRM &&
-                                                 renumber6_is_deprecated(g->f, items[i]))) {
+        /* After Success for a CONFIRM, the client would go on using the address until T1. */
+        if (assign6_is_off_link(g, items[i]) ||
+            (current_request(g)->kind == REQUEST6_CONFIRM &&
+             (renumber6_is_deprecated(g->f, items[i]) || assign6_must_move(g, items[i])))) {
             return true;
         }
     }

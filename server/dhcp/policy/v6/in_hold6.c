@@ -105,11 +105,9 @@ static bool can_give(struct assignment6 *g, const struct lease6 *row, struct pla
     }
 
     const struct times6 times = assign6_times(g, &v.location);
+    const struct seconds due = assign6_valid(g, &v, times.valid.default_);
     const struct lifetimes6 lifetimes = renumber6_lifetimes(
-        g->f,
-        row->prefix,
-        &times,
-        headroom_lease(&g->f->headroom, &row->period, times.valid.default_));
+        g->f, row->prefix, &times, headroom_lease(&g->f->headroom, &row->period, due));
     const struct seconds valid = lifetimes.valid;
     const bool is_replaced = !is_spare && v.has_other &&
                              instant_before(row->renewed_at, v.other.renewed_at) &&

@@ -37,6 +37,7 @@ struct plan6 {
     uint8_t ia_statuses[REQUEST6_IAS_MAX]; /* enum status6 */
     enum handover6 refusal;                /* a refused handover to report, or HANDOVER6_ALLOWED */
     struct prefix6 withheld;               /* the lease that `refusal` concerns */
+    struct prefix6 awaited;                /* reserved, and not free yet; of length 0: none */
     unsigned n, n_items;
     struct planned6 at[PLAN6_LEASES_MAX]; /* in the order of their IAs */
 };

@@ -11,6 +11,7 @@
 #include "server/manage/admin/leases/lent_overlay.h"
 #include "server/manage/admin/machines/machines.h"
 #include "server/manage/admin/status/refused.h"
+#include "server/manage/admin/status/waits.h"
 #include "server/services/json/member.h"
 
 /* GET /v1/history: which client had which address and when, and the matching clients that were
@@ -129,6 +130,39 @@ static json_t *find_refused(
     }
     (void)call_free(call);
     return found;
+}
+
+static bool is_wanted_wait(const struct history_wanted *w, const json_t *wait)
+{
+    const json_t *machines = json_object_get(w->found, "machines");
+    const enum lease_family family = member_number(wait, "family") == 6 ? LEASE_IPV6 : LEASE_IPV4;
+    struct history_wanted rest = *w;
+    bool is_of_found = w->found == NULL;
+    struct prefix6 p;
+
+    for (size_t i = 0; i < json_array_size(machines); i++) {
+        is_of_found = is_of_found || waits_is_of(wait, json_array_get(machines, i));
+    }
+    rest.found = NULL;
+    if (w->selector.v6.length > 0 && prefix6_parse_short(member_text(wait, "address"), &p)) {
+        rest.has_selector = !prefix6_overlaps(p, w->selector.v6);
+    }
+    return is_of_found && is_wanted(&rest, wait) &&
+           (w->filter.families == 0 || (w->filter.families & family) != 0);
+}
+
+/* Returns the matching hosts that lack their reserved address, or NULL with @answer filled in. */
+static json_t *find_waits(
+    const struct http_request *request, struct http_answer *answer, const struct history_wanted *w)
+{
+    json_t *waits = w->is_past ? json_array() : waits_fetch(request, answer);
+
+    for (size_t i = json_array_size(waits); i > 0; i--) {
+        if (!is_wanted_wait(w, json_array_get(waits, i - 1))) {
+            (void)json_array_remove(waits, i - 1);
+        }
+    }
+    return waits;
 }
 
 /* The rows read from the views `history` and `address_history6`. */
@@ -279,11 +313,12 @@ static void answer_history(
                               dns_names_add(request, answer, t.rows[LEASE_IPV6])
                           ? find_refused(request, answer, w)
                           : NULL;
-    json_t *gaps =
-        refused == NULL ? NULL : history_gaps(request, answer, w->is_past ? &w->at : NULL);
+    json_t *waits = refused == NULL ? NULL : find_waits(request, answer, w);
+    json_t *gaps = waits == NULL ? NULL : history_gaps(request, answer, w->is_past ? &w->at : NULL);
 
     if (gaps == NULL) {
         json_decref(refused);
+        json_decref(waits);
     } else {
         json_t *rows = merge(&t);
         bool is_cut =
@@ -293,7 +328,7 @@ static void answer_history(
             answer,
             MHD_HTTP_OK,
             json_pack(
-                "{s:o, s:b, s:n, s:o, s:o, s:o, s:o*}",
+                "{s:o, s:b, s:n, s:o, s:o, s:o, s:o, s:o*}",
                 "columns",
                 t.columns != NULL ? json_incref(t.columns) : json_array(),
                 "truncated",
@@ -303,6 +338,8 @@ static void answer_history(
                 rows,
                 "refused",
                 refused,
+                "waits",
+                waits,
                 "gaps",
                 gaps,
                 "ipv6",

@@ -10,6 +10,7 @@
 #include "server/manage/admin/machines/machines.h"
 #include "server/manage/admin/networks/address_map.h"
 #include "server/manage/admin/status/status.h"
+#include "server/manage/admin/status/waits.h"
 #include "server/services/json/member.h"
 
 /* The handlers of /v1/machines, /v1/waiting and /v1/search. */
@@ -164,6 +165,20 @@ void api_list_waiting(const struct http_request *request, struct http_answer *an
     }
 }
 
+/* Adds why @machine lacks what is reserved for it. Returns false with @answer filled in. */
+static bool add_waits(
+    const struct http_request *request, struct http_answer *answer, json_t *machine)
+{
+    json_t *waits = waits_fetch(request, answer);
+
+    for (size_t i = json_array_size(waits); i > 0; i--) {
+        if (!waits_is_of(json_array_get(waits, i - 1), machine)) {
+            (void)json_array_remove(waits, i - 1);
+        }
+    }
+    return json_object_set_new(machine, "waits", waits) == 0;
+}
+
 json_t *machines_find_one(
     const struct http_request *request, struct http_answer *answer, json_t *past)
 {
@@ -186,7 +201,8 @@ json_t *machines_find_one(
     json_decref(found);
     if (one != NULL && (!dns_names_add(request, answer, json_object_get(one, "leases")) ||
                         !dns_names_add(request, answer, json_object_get(one, "leases6")) ||
-                        !dns_names_add(request, answer, json_object_get(one, "registrations")))) {
+                        !dns_names_add(request, answer, json_object_get(one, "registrations")) ||
+                        !add_waits(request, answer, one))) {
         json_decref(one);
         return NULL;
     }

@@ -24,6 +24,7 @@
 #include "server/manage/admin/status/storage.h"
 #include "server/manage/admin/status/unstarted.h"
 #include "server/manage/admin/status/verdict_nodes.h"
+#include "server/manage/admin/status/waits.h"
 
 enum { RELAY_MS = 3600000 }; /* a relay's alert lasts this long after its last message */
 
@@ -563,6 +564,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     routers_alerts(a, status);
     check_relays(a, status);
     path_alerts(a, status);
+    waits_alerts(a, status);
     capacity_alerts(a, status); /* late, because these can exceed ALERTS_MAX */
     status_v6_alerts(a, status);
 }

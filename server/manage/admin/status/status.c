@@ -33,6 +33,7 @@
 #include "server/manage/admin/status/status6.h"
 #include "server/manage/admin/status/storage.h"
 #include "server/manage/admin/status/unstarted.h"
+#include "server/manage/admin/status/waits.h"
 #include "server/services/join/joining.h"
 #include "storage/disk_free.h"
 #include "storage/state/lineage.h"
@@ -592,6 +593,7 @@ static void collect_findings(const struct collector *l)
     for (unsigned i = 0; i < list.n; i++) {
         l->status->n_waiting += refused_is_waiting(&list.at[i], list.now.ms);
     }
+    waits_collect(l->sources, l->arena, l->status);
     rogues_collect(l->sources, &list, l->arena, l->status);
     network_problems_collect(l->sources, l->arena, l->status);
 }

@@ -629,6 +629,7 @@ static int show(const struct ctl_line *line, enum table_format format)
         pools6_print(json_object_get(answer.body, "pools6"));
         prefix_values_print(json_object_get(answer.body, "named_prefixes"));
         refused_print(json_object_get(answer.body, "refused"), true);
+        refused_print_waits(json_object_get(answer.body, "waits"), false, true);
         print_events(answer.body);
     }
     node_response_deinit(&answer);

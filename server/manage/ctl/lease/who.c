@@ -173,7 +173,8 @@ static void print_rows(const json_t *rows, enum table_format format)
 static bool is_empty(const struct node_response *answer)
 {
     return json_array_size(json_object_get(answer->body, "history")) +
-               json_array_size(json_object_get(answer->body, "refused")) ==
+               json_array_size(json_object_get(answer->body, "refused")) +
+               json_array_size(json_object_get(answer->body, "waits")) ==
            0;
 }
 
@@ -229,12 +230,17 @@ static void print_refused(
     const struct node_response *answer, enum table_format format, bool is_past)
 {
     const json_t *refused = json_object_get(answer->body, "refused");
+    const bool has_leases = json_array_size(json_object_get(answer->body, "history")) > 0;
 
     if (format == TABLE_HUMAN) {
-        refused_print(refused, json_array_size(json_object_get(answer->body, "history")) > 0);
+        refused_print(refused, has_leases);
     } else {
         refused_print_notes(refused);
     }
+    refused_print_waits(
+        json_object_get(answer->body, "waits"),
+        format != TABLE_HUMAN,
+        has_leases || json_array_size(refused) > 0);
     if (!is_past && is_empty(answer)) {
         table_print_error(
             "note: ", "no lease is known, and no node has refused it in the last 24 hours");
@@ -379,6 +385,25 @@ static void print_found(const struct ctl_line *line, const char *text, bool is_a
     node_response_deinit(&answer);
 }
 
+/* Prints the client for which @address is reserved, if it has never had a lease. */
+static void print_owner(const struct ctl_line *line, const char *address)
+{
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(get_machine),
+                                          .values = { address },
+                                          .is_quiet = true };
+    struct node_response answer;
+
+    if (node_call(&request, NULL, &answer) != CTL_DONE) {
+        return;
+    }
+    if (count(answer.body, "leases") + count(answer.body, "leases6") == 0 &&
+        count(answer.body, "reservations") > 0) {
+        print_unleased(answer.body);
+    }
+    node_response_deinit(&answer);
+}
+
 static void print_answer(
     const struct ctl_line *line, const struct node_response *answer, enum table_format format)
 {
@@ -446,6 +471,10 @@ int ctl_who(const struct ctl_line *line)
     print_answer(line, &answer, format);
     if (is_searched && format == TABLE_HUMAN && at == NULL) {
         print_found(line, line->arguments[0], !is_empty(&answer));
+    } else if (
+        line->n_arguments > 0 && !may_be_part && format == TABLE_HUMAN && at == NULL &&
+        is_empty(&answer)) {
+        print_owner(line, line->arguments[0]);
     }
     node_response_deinit(&answer);
     return CTL_DONE;

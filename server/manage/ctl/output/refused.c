@@ -96,3 +96,29 @@ void refused_print_notes(const json_t *list)
         table_print_error("note: ", text);
     }
 }
+
+void refused_print_waits(const json_t *list, bool are_notes, bool is_after_more)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *row = json_array_get(list, i);
+        const char *name = member_text(row, "hostname");
+        json_t *line = json_sprintf(
+            "%s%s%s%s does not have its reserved address %s: %s; %s",
+            name,
+            name[0] == '\0' ? "" : " (",
+            json_string_value(client_of(row)),
+            name[0] == '\0' ? "" : ")",
+            member_text(row, "address"),
+            member_text(row, "text"),
+            member_text(row, "next"));
+        char *text = line == NULL ? NULL : table_text(json_string_value(line));
+
+        if (text != NULL && are_notes) {
+            table_print_error("note: ", json_string_value(line));
+        } else if (text != NULL) {
+            (void)printf("%s%s\n", is_after_more && i == 0 ? "\n" : "", text);
+        }
+        free(text);
+        json_decref(line);
+    }
+}

@@ -1,0 +1,168 @@
+#include "server/dhcp/exchange/head.h"
+#include "server/dhcp/exchange/holds.h"
+#include "server/dhcp/exchange/waits.h"
+#include "storage/lease/hand_over.h"
+#include "storage/lease/hold.h"
+#include "storage/store6.h"
+
+/* Works out from the settings and the leases why a host does not have its reserved address. */
+
+/* The row of the address, in either family. */
+struct holding {
+    struct lease_period period;
+    struct bytes holder;
+    bool is_of_host; /* its client matches the reservation */
+    bool is_blocked;
+};
+
+static struct bytes mac_of(const struct finding *f)
+{
+    return bytes_slice(f->hardware, 1, f->hardware.n);
+}
+
+static uint8_t type_of(const struct finding *f)
+{
+    return f->hardware.n > 0 ? f->hardware.at[0] : 0;
+}
+
+/* A finding lacks the ids of relays, so it cannot show whether it matches such a reservation. */
+static bool is_by_port(const struct reservation *r)
+{
+    return r->circuit_id.n + r->remote_id.n + r->interface_id.n + r->subscriber_id.n +
+               r->relay_id.n >
+           0;
+}
+
+static bool is_reserved_for(
+    const struct store *s, const struct subnet *subnet, const struct lease *l, const struct wait *w)
+{
+    const struct client_identity client =
+        client_identity_of(l->client_key, l->hw_type, l->hw_address, l->agent_info, store_level(s));
+
+    return network_map_reservation_of_client(store_map(s), subnet, &client) == w->reservation;
+}
+
+static bool read4(const struct store *s, const struct finding *f, struct wait *w, struct holding *h)
+{
+    const struct subnet *subnet = network_map_subnet_of(store_map(s), f->address, &w->network);
+    const struct lease host = { .client_key = f->client_key,
+                                .hw_type = type_of(f),
+                                .hw_address = mac_of(f) };
+    struct lease row;
+
+    w->at = ip_prefix_of_host4(f->address);
+    w->reservation = network_map_reservation_of_address(store_map(s), f->address);
+    if (subnet == NULL || w->reservation == NULL ||
+        !(is_by_port(w->reservation) || is_reserved_for(s, subnet, &host, w))) {
+        return false;
+    }
+    h->is_blocked = network_map_is_address_blocked(store_map(s), f->address);
+    if (lease_table_find(store_leases(s), f->address, &row)) {
+        /* A DECLINE leaves the client that has declined in the row, and a ping nobody. */
+        const bool is_found = row.state == LEASE_DECLINED;
+
+        h->period = row.period;
+        h->holder = row.hw_address.n > 0 || is_found ? row.hw_address : row.client_key;
+        h->holder.n = is_found && !hand_over_is_of_probe(&row) ? 0 : h->holder.n;
+        h->is_of_host = is_reserved_for(s, subnet, &row, w);
+    }
+    return true;
+}
+
+/* Returns the address or prefix of @r that begins at @first. */
+static struct prefix6 reserved_at(const struct reservation *r, struct ip6 first)
+{
+    for (unsigned i = 0; i < r->n_prefixes; i++) {
+        if (ip6_equal(r->prefixes[i].address, first)) {
+            return r->prefixes[i];
+        }
+    }
+    return prefix6_of(first, IP6_BITS);
+}
+
+static bool read6(const struct store *s, const struct finding *f, struct wait *w, struct holding *h)
+{
+    const struct network_map *map = store_map(s);
+    const struct client6 host = { .duid = f->client_key,
+                                  .hw_type = type_of(f),
+                                  .hw_address = mac_of(f) };
+    struct ip6 first = IP6_ANY;
+    struct lease6 row;
+
+    (void)ip6_from_bytes(f->relay6, &first);
+    w->network = network_map_by_name(map, f->network);
+    w->reservation = network6_reservation_of(map, prefix6_of(first, IP6_BITS));
+    if (w->network == NULL || w->reservation == NULL ||
+        !(is_by_port(w->reservation) ||
+          rules6_reservation_of(map, w->network, &host) == w->reservation)) {
+        return false;
+    }
+
+    const struct prefix6 p = reserved_at(w->reservation, first);
+    struct lease6_walk walk = { .range = prefix6_range(p), .which = TREE_HOLDING };
+
+    w->at = ip_prefix_of6(p);
+    h->is_blocked = p.length == IP6_BITS && network6_is_address_blocked(map, first);
+    if (lease6_table_next(store6_leases(s), &walk, &row)) {
+        h->period = row.period;
+        h->holder = row.state == LEASE_DECLINED ? h->holder : client6_interface(&row.client);
+        h->is_of_host = rules6_reservation_of(map, w->network, &row.client) == w->reservation;
+    }
+    return true;
+}
+
+/* For an address that nobody uses, as far as this node knows. */
+static void explain_hold(const struct exchanges *x, const struct holding *h, struct wait *w)
+{
+    const struct instant now = x->proposer.cluster_time(x->proposer.data);
+    const bool is_held = lease_period_is_held(&h->period, now) && !h->is_of_host &&
+                         !(hold_is_vacant(&h->period) && lease_period_is_open(&h->period));
+    struct serving_view view;
+
+    exchange_network_serving(x, ip_is6(w->at.network), w->network->name, &view);
+    if (!view.has_majority) {
+        w->cause = WAIT_NO_QUORUM;
+    } else if (!is_held) {
+        w->cause = WAIT_FREE;
+    } else if (lease_period_is_marked(&h->period)) {
+        w->cause = exchanges_hold_waits(x, &view, &h->period) ? WAIT_NODE_MISSING : WAIT_HELD;
+    } else {
+        w->cause = WAIT_HELD;
+        w->until = h->period.held_until;
+    }
+}
+
+bool exchanges_wait_of(
+    const struct exchanges *x, const struct finding *finding, struct wait *ret_wait)
+{
+    const struct instant now = x->proposer.cluster_time(x->proposer.data);
+    struct holding h = { .period.state = LEASE_EXPIRED };
+    struct wait *w = ret_wait;
+
+    *w = (struct wait){ .cause = WAIT_BLOCKED };
+    if (!(finding->is_ipv6 ? read6 : read4)(x->store, finding, w, &h)) {
+        return false;
+    }
+
+    const bool is_running = lease_period_is_running(&h.period, now);
+    const bool is_revoked =
+        h.period.state == LEASE_REVOKED && instant_before(now, h.period.expires_at);
+
+    if (h.is_blocked) {
+        return true;
+    }
+    if (!h.is_of_host && (is_running || is_revoked)) {
+        w->cause = WAIT_LEASED;
+        w->holder = h.holder;
+        w->until = h.period.expires_at;
+    } else if (finding->name.n > 0) {
+        w->cause = WAIT_OCCUPIED;
+        w->holder = finding->name;
+    } else if (h.period.state == LEASE_DECLINED && lease_period_is_held(&h.period, now)) {
+        w->cause = h.holder.n > 0 ? WAIT_OCCUPIED : WAIT_QUARANTINED;
+        w->holder = h.holder;
+    } else {
+        explain_hold(x, &h, w);
+    }
+    return !(h.is_of_host && is_running);
+}

@@ -1,0 +1,411 @@
+#include "server/dhcp/exchange/waits.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "server/dhcp/exchange/head.h"
+#include "server/dhcp/policy/v6/handover6.h"
+#include "storage/lease/hand_over.h"
+#include "storage/lease/hold.h"
+#include "storage/store6.h"
+
+/*
+ * Looks after the hosts that this node has left without their reserved address. It reports each,
+ * and probes the address where that can end the wait:
+ *
+ *   the address is                                   silence
+ *   leased to a client that has left (departure.c)   releases that lease
+ *   in quarantine                                    ends the quarantine
+ *   leased to a host that was replaced,              lets the next renewal of the stand-in lease
+ *   or used without a lease                          be refused, so that the host starts over
+ *
+ * The host gets the address by an ordinary Bind, so every hold still has to end by its own rules.
+ */
+enum {
+    WAITS_MAX = 1024, /* further hosts get their stand-in leases, but no report and no probes */
+    BUSY_MAX = 8,     /* probes and proposals at a time */
+    LOOKS_MAX = 16,   /* waits that one tick looks at */
+    LOOK_MS = 1000,
+    PROBE_AGAIN_MS = 15000,
+    PROBE_MS = 1000,
+    SETTLE_MS = 3000, /* a client may answer no probe for so long after it got its lease */
+    FORGET_S = 900,   /* after its lease; clients without one ask again within minutes */
+};
+
+struct tended {
+    struct exchanges *all;
+    struct ip_prefix at;    /* of length 0: the slot is free */
+    struct finding finding; /* points into the buffers below */
+    struct arrival arrival;
+    enum probe_kind kind;
+    struct ip relay;
+    bool is_occupied, is_probing, is_proposing;
+    struct instant until, look_at, probe_at, report_at; /* monotonic */
+    struct instant answered_at; /* cluster time of the last answer, which voids earlier signs */
+    struct lease_period probed; /* the row when the probe began */
+    struct probe probe;
+    struct proposal proposal;
+    uint8_t network[NETWORK_NAME_MAX], client_key[CLIENT_KEY_MAX];
+    uint8_t hardware[FINDING_HARDWARE_SIZE], occupant[HW_ADDRESS_MAX];
+};
+
+struct waits {
+    unsigned n; /* the slots from here on have never been used */
+    unsigned n_busy, next;
+    struct tended at[WAITS_MAX]; /* pages are touched only as slots are used */
+};
+
+int waits_new(struct waits **ret_waits)
+{
+    *ret_waits = calloc(1, sizeof **ret_waits);
+    return *ret_waits == NULL ? ERR_NOMEM : 0;
+}
+
+struct waits *waits_free(struct waits *waits)
+{
+    free(waits);
+    return NULL;
+}
+
+static void end(struct tended *t)
+{
+    struct exchanges *x = t->all;
+
+    if (t->is_probing) {
+        x->ops.cancel_probe(x->ops.data, &t->probe);
+    }
+    if (t->is_proposing) {
+        x->proposer.cancel(x->proposer.data, &t->proposal);
+    }
+    x->waits->n_busy -= t->is_probing || t->is_proposing;
+    *t = (struct tended){ .all = x };
+}
+
+void exchange_waits_withdraw(struct exchanges *x)
+{
+    for (unsigned i = 0; x->waits != NULL && i < x->waits->n; i++) {
+        end(&x->waits->at[i]);
+    }
+}
+
+/* ---- Noting */
+
+/* Returns the slot of @at, or else a free one, or else NULL. */
+static struct tended *slot_of(struct waits *w, struct ip_prefix at)
+{
+    struct tended *unused = NULL;
+
+    for (struct tended *t = w->at; t < w->at + w->n; t++) {
+        if (t->at.length == 0) {
+            unused = t;
+        } else if (ip_equal(t->at.network, at.network)) {
+            return t;
+        }
+    }
+    return unused != NULL || w->n == WAITS_MAX ? unused : &w->at[w->n++];
+}
+
+static struct bytes keep(uint8_t *buffer, size_t size, struct bytes b)
+{
+    const struct bytes kept = { buffer, b.n < size ? b.n : size };
+
+    if (kept.n > 0) {
+        memcpy(buffer, b.at, kept.n);
+    }
+    return kept;
+}
+
+static void report(struct tended *t)
+{
+    const struct instant now = exchanges_now(t->all);
+
+    findings_note(t->all->findings, &t->finding, now);
+    t->report_at = instant_add_ms(now, PROBE_AGAIN_MS);
+}
+
+void exchange_note_wait(
+    struct exchanges *x, const struct exchange_head *h, const struct wait_note *note)
+{
+    struct tended *t = slot_of(x->waits, note->at);
+
+    if (t == NULL) {
+        return;
+    }
+    if (t->at.length > 0 && !bytes_equal(t->finding.client_key, note->client_key)) {
+        findings_withdraw(x->findings, 0, &t->finding);
+    }
+    t->all = x;
+    t->at = note->at;
+    t->arrival = h->arrival;
+    t->kind = note->kind;
+    t->relay = note->relay.n > 0 ? note->relay : t->relay; /* a renewal bypasses it */
+    t->is_occupied = t->is_occupied || note->is_occupied;
+    t->until = instant_add_seconds(instant_add_ms(h->now, FORGET_S * INT64_C(1000)), note->lease);
+    t->finding = (struct finding){
+        .kind = FINDING_WAIT,
+        .network = keep(t->network, sizeof t->network, h->network->name),
+        .client_key = keep(t->client_key, sizeof t->client_key, note->client_key),
+        .hardware = keep(t->hardware, sizeof t->hardware, note->hardware),
+        .name = t->finding.name,
+        .address = ip_as4(t->at.network),
+        .is_ipv6 = ip_is6(t->at.network),
+        .relay6 = ip_is6(t->at.network) ? ip_bytes(&t->at.network) : bytes_of(NULL, 0),
+    };
+    report(t);
+}
+
+/* ---- The row of the address */
+
+struct row {
+    bool exists;
+    struct lease_period period;
+    struct lease v4;
+    struct lease6 v6;
+};
+
+static struct row row_of(const struct tended *t)
+{
+    const struct store *s = t->all->store;
+    struct row r = { .exists = false };
+
+    if (t->finding.is_ipv6) {
+        r.exists =
+            lease6_table_find(store6_leases(s), prefix6_of(ip_as6(t->at.network), IP6_BITS), &r.v6);
+    } else {
+        r.exists = lease_table_find(store_leases(s), t->finding.address, &r.v4);
+    }
+    if (r.exists) {
+        r.period = t->finding.is_ipv6 ? r.v6.period : r.v4.period;
+    }
+    return r;
+}
+
+static struct instant cluster_now(const struct tended *t)
+{
+    return t->all->proposer.cluster_time(t->all->proposer.data);
+}
+
+static bool is_quarantined(const struct tended *t, const struct row *r)
+{
+    return r->period.state == LEASE_DECLINED && lease_period_is_held(&r->period, cluster_now(t));
+}
+
+static bool has_holder_left(const struct tended *t, const struct row *r)
+{
+    if (!lease_period_is_running(&r->period, cluster_now(t))) {
+        return false;
+    }
+
+    const struct instant sign = t->finding.is_ipv6 ? exchange_departure6(t->all, &r->v6)
+                                                   : exchange_departure4(t->all, &r->v4);
+
+    return instant_before(t->answered_at, sign) &&
+           cluster_now(t).ms - r->period.renewed_at.ms >= SETTLE_MS;
+}
+
+/* ---- Ending a lease or a quarantine */
+
+static void on_result(struct proposal *p, const struct result *result)
+{
+    struct tended *t = p->data;
+
+    (void)result; /* the row shows it */
+    t->is_proposing = false;
+    t->all->waits->n_busy--;
+}
+
+static void propose(struct tended *t, const struct command *c)
+{
+    struct exchanges *x = t->all;
+
+    t->proposal = (struct proposal){ .done = on_result, .data = t };
+    t->is_proposing =
+        x->proposer.propose(x->proposer.data, &t->proposal, c, EXCHANGE_TIMEOUT_MS) == 0;
+    x->waits->n_busy += t->is_proposing;
+}
+
+/* The command is dated just after the renewal that the probe has seen, so a later one voids it. */
+static void release(struct tended *t, const struct row *r)
+{
+    const struct instant at = instant_add_ms(r->period.renewed_at, 1);
+    const struct named_lease6 item = { .prefix = r->v6.prefix, .iaid = r->v6.iaid };
+    struct command c = { .kind = t->finding.is_ipv6 ? COMMAND_RELEASE6 : COMMAND_RELEASE };
+
+    if (t->finding.is_ipv6) {
+        c.release6 = (struct release6_command){
+            .client = r->v6.client, .items = &item, .n_items = 1, .received_at = at
+        };
+    } else {
+        c.release = (struct release_command){ .address = r->v4.address,
+                                              .client_key = r->v4.client_key,
+                                              .received_at = at,
+                                              .hw_type = r->v4.hw_type,
+                                              .hw_address = r->v4.hw_address };
+    }
+    propose(t, &c);
+}
+
+static void end_quarantine(struct tended *t, const struct row *r)
+{
+    struct command c = { .kind =
+                             t->finding.is_ipv6 ? COMMAND_REVOKE_LEASE6 : COMMAND_REVOKE_LEASE };
+
+    if (t->finding.is_ipv6) {
+        c.revoke_lease6 = (struct revoke_lease6_command){ .prefix = r->v6.prefix,
+                                                          .duid = r->v6.client.duid,
+                                                          .how = REVOCATION_END_QUARANTINE };
+    } else {
+        c.revoke_lease = (struct revoke_lease_command){ .address = r->v4.address,
+                                                        .client_key = r->v4.client_key,
+                                                        .how = REVOCATION_END_QUARANTINE };
+    }
+    propose(t, &c);
+}
+
+/* ---- Probing */
+
+/* Keeps a renewal of the stand-in lease from being refused in vain, or allows that again. */
+static void tell_packet_path(const struct tended *t, const struct row *r, enum probed_state state)
+{
+    if (!t->finding.is_ipv6) {
+        probed_note(
+            t->all->probed,
+            t->finding.address,
+            state,
+            r->exists ? hand_over_probe_time(&r->v4) : (struct instant){ 0 },
+            exchanges_now(t->all));
+    }
+}
+
+/* A host that drops pings has to have answered one before, or its silence is no news. */
+static void on_silence(struct tended *t, const struct row *r)
+{
+    const bool is_news = t->is_occupied || t->probe.kind == PROBE_ARP || t->probe.kind == PROBE_ND;
+
+    t->is_occupied = false;
+    t->finding.name.n = 0;
+    tell_packet_path(t, r, PROBED_UNKNOWN);
+    if (!instant_equal(r->period.renewed_at, t->probed.renewed_at) ||
+        !instant_equal(r->period.expires_at, t->probed.expires_at)) {
+        return;
+    }
+    if (is_quarantined(t, r) && is_news) {
+        end_quarantine(t, r);
+    } else if (has_holder_left(t, r)) {
+        release(t, r);
+    }
+}
+
+static void on_probed(struct probe *p, const struct probe_result *found)
+{
+    struct tended *t = p->data;
+    const struct row r = row_of(t);
+    const bool is_leased = lease_period_is_running(&r.period, cluster_now(t));
+    const struct bytes mac = hardware_address(&found->hardware);
+    const bool is_host_itself =
+        mac.n > 0 && bytes_equal(mac, bytes_slice(t->finding.hardware, 1, SIZE_MAX));
+
+    t->is_probing = false;
+    t->all->waits->n_busy--;
+    if (found->is_in_use && (is_leased || !is_host_itself)) {
+        t->answered_at = cluster_now(t);
+        t->is_occupied = !is_leased;
+        t->finding.name = keep(t->occupant, is_leased ? 0 : sizeof t->occupant, mac);
+        tell_packet_path(t, &r, is_leased ? PROBED_HELD : PROBED_IN_USE);
+    } else if (found->was_cut || (found->is_inconclusive && !found->is_in_use)) {
+        tell_packet_path(t, &r, is_leased ? PROBED_HELD : PROBED_UNKNOWN);
+    } else {
+        on_silence(t, &r);
+    }
+    report(t);
+}
+
+static bool start_probe(struct tended *t, const struct row *r)
+{
+    struct exchanges *x = t->all;
+
+    t->probe = (struct probe){
+        .address = t->finding.address,
+        .control = t->kind == PROBE_ICMP ? t->relay : IP_NONE,
+        .kind = t->kind,
+        .wait_ms = PROBE_MS,
+        .every_ms = probe_interval_for_holder(PROBE_MS),
+        .done = on_probed,
+        .data = t,
+    };
+    if (!t->finding.is_ipv6) {
+        return x->ops.probe(x->ops.data, &t->arrival, &t->probe);
+    }
+
+    const struct holder_probe6 how = handover6_probe_of_address(&r->v6);
+
+    probe_aim6(&t->probe, &how);
+    return x->ops.probe6(x->ops.data, t->finding.network, &t->probe);
+}
+
+static bool may_probe_strangers(const struct tended *t)
+{
+    return t->finding.is_ipv6 ||
+           network_map_subnet_of(store_map(t->all->store), t->finding.address, NULL)
+                   ->conflict_detection != CONFLICT_DETECTION_NO;
+}
+
+/* A router answers whether or not it still uses a delegated prefix, so none is probed. In IPv6, a
+ * renewal probes a replaced host by itself, and the client finds a host without a lease. */
+static bool is_worth_a_probe(const struct tended *t, const struct row *r)
+{
+    if (t->finding.is_ipv6 && !r->exists) {
+        return false;
+    }
+    if (is_quarantined(t, r)) {
+        return may_probe_strangers(t);
+    }
+    return (!t->finding.is_ipv6 &&
+            (t->is_occupied || hold_is_replaced(&r->period, cluster_now(t)))) ||
+           has_holder_left(t, r);
+}
+
+static void look(struct tended *t, struct instant now)
+{
+    struct exchanges *x = t->all;
+    struct wait wait;
+
+    t->look_at = instant_add_ms(now, LOOK_MS);
+    if (!instant_before(now, t->until) || !exchanges_wait_of(x, &t->finding, &wait)) {
+        findings_withdraw(x->findings, 0, &t->finding);
+        end(t);
+        return;
+    }
+    if (!instant_before(now, t->report_at)) {
+        report(t);
+    }
+    if (t->is_probing || t->is_proposing || instant_before(now, t->probe_at) ||
+        x->waits->n_busy >= BUSY_MAX || store_level(x->store) < LEVEL_OF_HOST_REPLACED) {
+        return;
+    }
+
+    const struct row r = row_of(t);
+
+    if (is_worth_a_probe(t, &r)) {
+        t->probed = r.period;
+        t->probe_at = instant_add_ms(now, PROBE_AGAIN_MS);
+        t->is_probing = start_probe(t, &r);
+        x->waits->n_busy += t->is_probing;
+    } else if (t->finding.is_ipv6) {
+        t->finding.name.n = 0;
+    }
+}
+
+void exchange_waits_tick(struct exchanges *x, struct instant now)
+{
+    struct waits *w = x->waits;
+
+    for (unsigned i = 0; i < w->n && i < LOOKS_MAX; i++) {
+        struct tended *t = &w->at[w->next++ % w->n];
+
+        if (t->at.length > 0 && !instant_before(now, t->look_at)) {
+            look(t, now);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+#ifndef SERVER_EXCHANGE_WAITS_H
+#define SERVER_EXCHANGE_WAITS_H
+
+#include "server/dhcp/exchange/exchange.h"
+
+/*
+ * The hosts that have asked for an address, and have not got the one that is reserved for them.
+ *
+ * The node that has answered such a host reports it to the others as FINDING_WAIT. The reserved
+ * address is in `address` or `relay6`, and `name` has the MAC address of a host that uses it without
+ * a lease. `count` has no meaning. Each node reads the cause from its own leases.
+ */
+enum wait_cause {
+    WAIT_BLOCKED,     /* an operator has blocked the address */
+    WAIT_LEASED,      /* another client has a running lease of it */
+    WAIT_OCCUPIED,    /* a host without a lease answers there */
+    WAIT_QUARANTINED, /* a host that is not known was found there */
+    WAIT_NO_QUORUM,
+    WAIT_NODE_MISSING, /* an unreachable node may have given it out */
+    WAIT_HELD,         /* the hold of its last client has not ended */
+    WAIT_FREE,         /* the host has not asked since it came free */
+    WAIT_CAUSES,
+};
+
+/* Its bytes are valid until the findings or the store change. */
+struct wait {
+    struct ip_prefix at;
+    const struct network *network;
+    const struct reservation *reservation;
+    enum wait_cause cause;
+    struct bytes holder;  /* the MAC address, or else the identifier, of who has it; or empty */
+    struct instant until; /* cluster time at which the lease or hold ends by itself; 0: unknown */
+};
+
+/* Describes the wait that @finding reports. Returns false if it is over: the host has the address,
+ * or that is no longer reserved for it. */
+bool exchanges_wait_of(
+    const struct exchanges *x, const struct finding *finding, struct wait *ret_wait);
+
+#endif

@@ -1,0 +1,66 @@
+#include "server/dhcp/policy/v4/stand_in4.h"
+
+#include "server/dhcp/policy/stand_in.h"
+#include "server/dhcp/policy/times.h"
+#include "server/dhcp/policy/v4/pick.h"
+#include "storage/lease/hand_over.h"
+#include "storage/lease/hold.h"
+
+static bool gives_address(const struct decision *d)
+{
+    return d->verdict == VERDICT_OFFER || d->verdict == VERDICT_PROPOSE_BIND ||
+           d->verdict == VERDICT_ACK_IN_HOLD || d->verdict == VERDICT_REPEAT_ACK;
+}
+
+static bool gives_none(const struct decide_facts *f, const struct decision *d)
+{
+    return reason_is_lack(d->reason) || d->reason == REASON_NO_SPARE ||
+           (d->reason == REASON_LEASED_TO_OTHER && f->request->kind == REQUEST_BOOTP);
+}
+
+static bool is_own_reserved(const struct decide_facts *f, struct ip4 address)
+{
+    const struct subnet *subnet = scope_subnet_of(f->scope, f->map, address);
+    const struct reservation *r =
+        subnet == NULL ? NULL : decide_reservation(f->map, subnet, f->request);
+
+    return r != NULL && ip4_equal(r->address, address);
+}
+
+/* Returns whether another interface of the host has @address, or another host that matches its
+ * reservation. That may last for ever, and is no fault. */
+static bool is_with_host(const struct decide_facts *f, struct ip4 address)
+{
+    const struct lease_client client = decide_client(f);
+    struct lease row;
+
+    return lease_table_find(f->leases, address, &row) && !lease_is_of(&row, &client) &&
+           hand_over_is_possible(f->map, &row, f->now) && !hold_is_replaced(&row.period, f->now);
+}
+
+void stand_in4_apply(
+    const struct decide_facts *f, const struct decision *decision, struct grant *grant)
+{
+    const bool gives = gives_address(decision);
+
+    if (gives ? is_own_reserved(f, grant->address) : !gives_none(f, decision)) {
+        return;
+    }
+
+    const struct ip4 reserved = pick_reserved_address(f);
+
+    if (ip4_is_any(reserved) || is_with_host(f, reserved)) {
+        return;
+    }
+    grant->awaited = reserved;
+    if (gives && f->request->kind != REQUEST_BOOTP) { /* which never renews */
+        const struct lease_times times = times_with_classes(
+            scope_subnet_of(f->scope, f->map, grant->address),
+            grant->address,
+            network_map_settings(f->map),
+            &f->classes);
+
+        grant->lease = stand_in_time(grant->lease, f->scope->network->on_move);
+        grant->hold = times_hold(&times, grant->lease);
+    }
+}

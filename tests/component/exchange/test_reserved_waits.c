@@ -1,0 +1,441 @@
+#include <stdio.h>
+
+#include "base/reader.h"
+#include "server/dhcp/exchange/waits.h"
+#include "server/dhcp/policy/monitor/findings.h"
+#include "server/dhcp/policy/stand_in.h"
+#include "support/pair_case.h"
+
+/* A host whose reserved address is not free gets it soon after it is, and the reason is known. */
+
+#define POOL(more)  ", pools: [{range: 192.168.1.100-192.168.1.119" more "}]"
+#define POOL6(more) ", pools: [{range: 'fd00:1::100-fd00:1::11f'" more "}]"
+#define MAC(number) "'02:00:00:00:00:" #number "'"
+#define HOST(macs, last) \
+    "{hw-address: " macs ", address: 192.168.1." #last ", address6: 'fd00:1::" #last "'},"
+#define IN_ORDER HOST(MAC(01), 21) HOST(MAC(02), 22) HOST(MAC(03), 23)
+#define ROTATED  HOST(MAC(01), 22) HOST(MAC(02), 23) HOST(MAC(03), 21)
+
+enum { LEASE_S = 7200, OVER = WAIT_CAUSES };
+
+static struct {
+    const char *pool, *pool6, *more;
+} site;
+
+static const struct hardware stranger = {
+    .type = 1, .n = 6, .address = { 2, 0, 0, 0, 0, 0x99 }
+};
+
+static void reserve(const char *hosts)
+{
+    char text[2000];
+
+    (void)snprintf(
+        text,
+        sizeof text,
+        "lease-time: 2h\nheadroom: 16h\n" SERVE "\n"
+        "classes: [{name: registered, match: {known: yes}}]\nnetworks:\n- name: lan\n%s"
+        "  subnets: [{subnet: 192.168.1.0/24%s, reservations: [%s]}]\n"
+        "  ipv6: {subnets: [{subnet: 'fd00:1::/64'%s}]}\n",
+        site.more,
+        site.pool,
+        hosts,
+        site.pool6);
+    site6_apply(&node, text);
+    (void)tend(ALL_VOUCH);
+    (void)tend(ALL_VOUCH);
+}
+
+static int with_pools(void **state)
+{
+    site.pool = POOL("");
+    site.pool6 = POOL6("");
+    site.more = "";
+    return setup(state);
+}
+
+static int without_pools(void **state)
+{
+    site.pool = site.pool6 = ", pools: []";
+    site.more = "";
+    return setup(state);
+}
+
+static struct ip4 at(int last)
+{
+    return lan_address(1, (uint8_t)last);
+}
+
+static uint32_t lease_told(void)
+{
+    struct reader r = reader_of(message_option(client_last_reply(&node), OPTION_LEASE_TIME));
+
+    return reader_u32(&r);
+}
+
+/* A start without a lease, at which @user answers the first probe. Returns what the host gets. */
+static struct ip4 boot(uint8_t mac, const char *id, const struct hardware *user)
+{
+    const unsigned before = node.n_sent;
+
+    one_node_wait(&node, 10);
+    (void)machine_discover(mac, id, IP4_ANY);
+    one_node_probed(&node, user);
+    one_node_probed(&node, NULL);
+    one_node_commit(&node);
+    if (node.n_sent == before) {
+        return IP4_ANY;
+    }
+
+    const struct ip4 address = client_last_reply(&node)->header.yiaddr;
+
+    machine_select(mac, id, address);
+    client_assert_reply(&node, MESSAGE_ACK, address);
+    return address;
+}
+
+static struct last_reply6 ask6(struct client_message6 msg)
+{
+    assert_int_equal(site6_exchange(&node, msg), 1);
+    return site6_last_reply(&node);
+}
+
+static struct last_reply6 boot6(unsigned host)
+{
+    const struct last_reply6 offer = ask6(MSG6(SOLICIT, host, .na = ""));
+
+    return offer.address[0] == '\0' ? offer : ask6(MSG6(REQUEST, host, .na = offer.address));
+}
+
+static enum message_type renew(uint8_t mac, struct ip4 address)
+{
+    (void)client_send(&node, client_renewing(mac, address));
+    one_node_commit(&node);
+    return message_type(client_last_reply(&node));
+}
+
+/* Lets the node probe, with @user answering, and the leader free what has ended. */
+static void pass_time(const struct hardware *user)
+{
+    one_node_wait(&node, 20000);
+    (void)site6_wait(&node, 250);
+    one_node_probed(&node, user);
+    one_node_commit(&node);
+    for (unsigned i = 0; i < 3; i++) {
+        (void)tend(ALL_VOUCH);
+    }
+}
+
+static struct wait last_wait;
+
+static unsigned cause_of(uint8_t mac, bool is_ipv6)
+{
+    unsigned cursor = 0;
+    struct found f;
+
+    while (findings_next(
+        exchanges_findings(node.exchanges), &cursor, FINDING_WAIT, node.monotonic, &f)) {
+        if (f.finding.is_ipv6 == is_ipv6 && f.finding.hardware.at[6] == mac &&
+            exchanges_wait_of(node.exchanges, &f.finding, &last_wait)) {
+            return last_wait.cause;
+        }
+    }
+    return OVER;
+}
+
+static void start_and_rotate(void)
+{
+    reserve(IN_ORDER);
+    for (uint8_t i = 1; i <= 3; i++) {
+        assert_int_equal(boot(i, "", NULL).value, at(20 + i).value);
+        assert_string_not_equal(boot6(i).address, "");
+    }
+    one_node_wait(&node, 60000);
+    reserve(ROTATED);
+}
+
+/* ---- Stand-in leases */
+
+TEST(a_stand_in_lasts_minutes_and_its_renewal_moves_the_host)
+{
+    start_and_rotate();
+
+    const struct ip4 stand_in = boot(1, "", NULL);
+
+    assert_int_equal(lease_told(), STAND_IN_S);
+    assert_int_equal(cause_of(1, false), WAIT_LEASED);
+    assert_int_equal(last_wait.holder.at[5], 2);
+    pass_time(NULL);
+    assert_int_equal(renew(1, stand_in), MESSAGE_ACK);
+    assert_int_equal(lease_told(), STAND_IN_S);
+    (void)boot(2, "", NULL);
+    pass_time(NULL);
+    assert_int_equal(cause_of(1, false), WAIT_FREE);
+    assert_int_equal(renew(1, stand_in), MESSAGE_NAK);
+    assert_int_equal(boot(1, "", NULL).value, at(22).value);
+    assert_int_equal(lease_told(), LEASE_S);
+    assert_int_equal(cause_of(1, false), OVER);
+}
+
+TEST(in_ipv6_the_holder_leaves_by_a_renewal)
+{
+    start_and_rotate();
+
+    const struct last_reply6 first = boot6(1);
+
+    assert_int_equal(site6_lease(&first.na, first.address).valid.value, STAND_IN_S);
+    assert_int_equal(cause_of(1, true), WAIT_LEASED);
+    (void)ask6(MSG6(RENEW, 2, .na = "fd00:1::22"));
+    pass_time(NULL);
+    assert_string_equal(ask6(MSG6(RENEW, 1, .na = first.address)).address, "fd00:1::22");
+    assert_int_equal(cause_of(1, true), OVER);
+}
+
+TEST(a_client_that_no_renewal_would_move_gets_a_whole_lease)
+{
+    site.more = "  on-move: keep\n";
+    start_and_rotate();
+    (void)boot(1, "", NULL);
+    assert_int_equal(lease_told(), LEASE_S);
+    assert_int_equal(cause_of(1, false), WAIT_LEASED);
+}
+
+TEST(without_quorum_a_stand_in_is_as_short)
+{
+    start_and_rotate();
+    lose_quorum();
+    assert_int_not_equal(boot(1, "", NULL).value, 0);
+    assert_int_equal(lease_told(), STAND_IN_S);
+
+    const struct last_reply6 lent = boot6(1);
+
+    assert_int_equal(site6_lease(&lent.na, lent.address).valid.value, STAND_IN_S);
+    assert_int_equal(cause_of(1, true), WAIT_LEASED);
+}
+
+TEST(a_confirm_fails_for_an_address_that_the_host_has_to_leave)
+{
+    reserve(IN_ORDER);
+    (void)boot6(1);
+    (void)boot6(2);
+
+    const struct last_reply6 pooled = boot6(4);
+
+    assert_int_equal(ask6(MSG6(CONFIRM, 1, .na = "fd00:1::21")).status, STATUS6_SUCCESS);
+    assert_int_equal(ask6(MSG6(CONFIRM, 4, .na = pooled.address)).status, STATUS6_SUCCESS);
+    reserve(HOST(MAC(01), 22) HOST(MAC(04), 24));
+    assert_int_equal(ask6(MSG6(CONFIRM, 1, .na = "fd00:1::21")).status, STATUS6_NOT_ON_LINK);
+    assert_int_equal(ask6(MSG6(CONFIRM, 2, .na = "fd00:1::22")).status, STATUS6_NOT_ON_LINK);
+    assert_int_equal(ask6(MSG6(CONFIRM, 4, .na = pooled.address)).status, STATUS6_NOT_ON_LINK);
+}
+
+/* ---- Trades without a pool */
+
+static void ask_in_vain(void)
+{
+    for (uint8_t i = 1; i <= 3; i++) {
+        assert_int_equal(boot(i, "", NULL).value, 0);
+        assert_string_equal(boot6(i).address, "");
+    }
+}
+
+TEST(hosts_that_trade_addresses_do_not_wait_for_each_other)
+{
+    start_and_rotate();
+    ask_in_vain();
+    assert_int_equal(count_of(REASON_RESERVED_NOT_FREE), 3);
+    pass_time(NULL);
+    for (uint8_t i = 1; i <= 3; i++) {
+        assert_int_equal(boot(i, "", NULL).value, at(21 + i % 3).value);
+        assert_string_not_equal(boot6(i).address, "");
+    }
+}
+
+TEST(a_holder_that_answers_a_probe_keeps_its_lease_until_it_asks_again)
+{
+    start_and_rotate();
+    ask_in_vain();
+    pass_time(&stranger);
+    pass_time(NULL);
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+    assert_true(site6_is_bound(&node, "fd00:1::22"));
+    ask_in_vain();
+    pass_time(NULL);
+    assert_int_equal(boot(1, "", NULL).value, at(22).value);
+}
+
+TEST(a_silent_holder_that_has_not_asked_may_be_asleep)
+{
+    start_and_rotate();
+    for (unsigned i = 0; i < 3; i++) {
+        assert_int_equal(boot(1, "", NULL).value, 0);
+        assert_string_equal(boot6(1).address, "");
+        pass_time(NULL);
+    }
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+    assert_true(site6_is_bound(&node, "fd00:1::22"));
+}
+
+TEST(silence_on_a_link_that_went_down_ends_no_lease)
+{
+    start_and_rotate();
+    ask_in_vain();
+    node.loses_link = true;
+    pass_time(NULL);
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+    assert_true(site6_is_bound(&node, "fd00:1::22"));
+}
+
+TEST(the_released_address_waits_for_a_node_that_may_have_given_it_out)
+{
+    start_and_rotate();
+    ask_in_vain();
+    set_second_away(true);
+    one_node_wait(&node, 20000);
+    (void)site6_wait(&node, 250);
+    one_node_probed(&node, NULL);
+    one_node_commit(&node);
+    (void)tend(FIRST_VOUCHES);
+    assert_int_equal(boot(1, "", NULL).value, 0);
+    assert_int_equal(cause_of(1, false), WAIT_NODE_MISSING);
+}
+
+/* ---- Other users of the address */
+
+TEST(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone)
+{
+    reserve(IN_ORDER);
+
+    const struct ip4 stand_in = boot(1, "", &stranger);
+
+    for (unsigned i = 0; i < 6; i++) {
+        pass_time(&stranger);
+    }
+    assert_int_equal(cause_of(1, false), WAIT_OCCUPIED);
+    assert_true(bytes_equal(last_wait.holder, hardware_address(&stranger)));
+    assert_int_equal(renew(1, stand_in), MESSAGE_ACK);
+    pass_time(NULL);
+    assert_int_equal(renew(1, stand_in), MESSAGE_NAK);
+    assert_int_equal(boot(1, "", NULL).value, at(21).value);
+}
+
+TEST(the_quarantine_of_a_reserved_address_ends_when_nobody_answers)
+{
+    reserve(IN_ORDER);
+    give_back(MESSAGE_DECLINE, 1, boot(1, "", NULL));
+    (void)ask6(MSG6(DECLINE, 1, .na = boot6(1).address));
+
+    const struct ip4 stand_in = boot(1, "", NULL);
+    const struct last_reply6 stand_in6 = boot6(1);
+
+    assert_int_equal(cause_of(1, false), WAIT_QUARANTINED);
+    pass_time(&stranger);
+    assert_int_equal(cause_of(1, true), WAIT_OCCUPIED);
+    assert_int_equal(renew(1, stand_in), MESSAGE_ACK);
+    pass_time(NULL);
+    assert_int_equal(renew(1, stand_in), MESSAGE_NAK);
+    assert_string_equal(ask6(MSG6(RENEW, 1, .na = stand_in6.address)).address, "fd00:1::21");
+}
+
+TEST(a_second_card_is_no_wait_and_takes_the_address_when_it_connects_alone)
+{
+    reserve(HOST("[" MAC(01) ", " MAC(02) "]", 21));
+    assert_int_equal(boot(1, "", NULL).value, at(21).value);
+
+    const struct ip4 pooled = boot(2, "", &stranger);
+
+    assert_int_equal(lease_told(), LEASE_S);
+    assert_int_equal(cause_of(2, false), OVER);
+    one_node_wait(&node, 120000);
+    assert_int_equal(renew(2, pooled), MESSAGE_ACK);
+    assert_int_equal(reboot(2, pooled), 1);
+    client_assert_reply(&node, MESSAGE_NAK, IP4_ANY);
+    assert_int_equal(boot(2, "", NULL).value, at(21).value);
+}
+
+/* ---- Other reasons */
+
+TEST(a_client_that_no_pool_admits_is_not_told_that_the_pool_is_full)
+{
+    site.pool = POOL(", classes: [registered]");
+    site.pool6 = POOL6(", classes: [registered]");
+    reserve(IN_ORDER);
+    assert_int_equal(boot(9, "", NULL).value, 0);
+    assert_string_equal(boot6(9).address, "");
+    assert_int_equal(count_of(REASON_NOT_ADMITTED), 1);
+    assert_int_equal(site6_count(&node, REASON_NOT_ADMITTED), 1);
+}
+
+static struct ip4 offer_for_id(struct bytes id)
+{
+    (void)client_send(
+        &node, (struct client_message){ .type = MESSAGE_DISCOVER, .client = 1, .client_id = id });
+    one_node_probed(&node, NULL);
+    assert_true(
+        bytes_equal(message_option(client_last_reply(&node), OPTION_CLIENT_IDENTIFIER), id));
+    return client_last_reply(&node)->header.yiaddr;
+}
+
+TEST(a_text_as_client_identifier_matches_with_and_without_its_type)
+{
+    reserve("{client-id: '6d:61:63', address: 192.168.1.21}, {client-id: '70:63', address: "
+            "192.168.1.22}, {client-id: '00:70:63', address: 192.168.1.23}");
+    assert_int_equal(offer_for_id(bytes_of("\0mac", 4)).value, at(21).value);
+    assert_int_equal(offer_for_id(bytes_of("pc", 2)).value, at(22).value);
+    assert_int_equal(offer_for_id(bytes_of("\0pc", 3)).value, at(23).value);
+    assert_true(offer_for_id(bytes_of("\0other", 6)).value >= at(100).value);
+}
+
+static unsigned boot_by_bootp(uint8_t mac)
+{
+    const unsigned before = node.n_sent;
+
+    one_node_wait(&node, 5000);
+    (void)client_send(&node, (struct client_message){ .type = MESSAGE_BOOTP, .client = mac });
+    one_node_probed(&node, NULL);
+    one_node_commit(&node);
+    (void)site6_wait(&node, 2500);
+    one_node_probed(&node, NULL);
+    return node.n_sent - before;
+}
+
+TEST(rule_59_the_last_node_of_a_pair_repeats_what_a_bootp_client_was_promised)
+{
+    reserve(IN_ORDER);
+    assert_int_equal(boot_by_bootp(1), 1);
+    assert_int_equal(boot(2, "", NULL).value, at(22).value);
+    lose_quorum();
+    node.view.nodes[1].is_serving = node.view.nodes[2].is_serving = false;
+    node.view.nodes[2].is_voter = true;
+    assert_int_equal(boot_by_bootp(1), 0); /* two others may have a quorum */
+    node.view.n = 2;
+    assert_int_equal(boot_by_bootp(1), 1);
+    client_assert_reply(&node, MESSAGE_BOOTP, at(21));
+    assert_int_equal(boot_by_bootp(2), 0); /* its promise ends */
+    assert_int_equal(boot_by_bootp(3), 0); /* it has none */
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+#define CASE(name, site) cmocka_unit_test_setup_teardown(name, site, exchange_case_teardown)
+        CASE(a_stand_in_lasts_minutes_and_its_renewal_moves_the_host, with_pools),
+        CASE(in_ipv6_the_holder_leaves_by_a_renewal, with_pools),
+        CASE(a_client_that_no_renewal_would_move_gets_a_whole_lease, with_pools),
+        CASE(without_quorum_a_stand_in_is_as_short, with_pools),
+        CASE(a_confirm_fails_for_an_address_that_the_host_has_to_leave, with_pools),
+        CASE(hosts_that_trade_addresses_do_not_wait_for_each_other, without_pools),
+        CASE(a_holder_that_answers_a_probe_keeps_its_lease_until_it_asks_again, without_pools),
+        CASE(a_silent_holder_that_has_not_asked_may_be_asleep, without_pools),
+        CASE(silence_on_a_link_that_went_down_ends_no_lease, without_pools),
+        CASE(the_released_address_waits_for_a_node_that_may_have_given_it_out, without_pools),
+        CASE(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone, with_pools),
+        CASE(the_quarantine_of_a_reserved_address_ends_when_nobody_answers, with_pools),
+        CASE(a_second_card_is_no_wait_and_takes_the_address_when_it_connects_alone, with_pools),
+        CASE(a_client_that_no_pool_admits_is_not_told_that_the_pool_is_full, with_pools),
+        CASE(a_text_as_client_identifier_matches_with_and_without_its_type, with_pools),
+        CASE(rule_59_the_last_node_of_a_pair_repeats_what_a_bootp_client_was_promised, with_pools),
+    };
+
+    return cmocka_run_group_tests_name("reserved_waits", tests, NULL, NULL);
+}
