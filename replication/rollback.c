@@ -26,6 +26,8 @@
  * - Persisting the peers' positions with each entry adds a disk write to each lease.
  * - If each node reported its own last index to a starting node, those entries might be on one disk
  *   only. If that disk failed, two healthy nodes would wait for them for ever.
+ *
+ * If a clone runs beside its original, `leasehold status` reports the one that started first.
  */
 enum {
     FRESH_MS = 120000,    /* a log this young is not taken for an old image */

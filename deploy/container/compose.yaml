@@ -1,4 +1,9 @@
 # A server (docs/guides/INSTALL.md). ./leasehold stays empty, unless you write node.yaml yourself.
+#
+# In a user namespace, a key that you put there may belong to `nobody`, so that the node cannot read it. Give it to the container's
+# user if you can. Mode 644 works too, but lets every user of the host read it, and the node warns with event=key-exposed.
+#
+# Without systemd, write `local` as the log driver for Docker, or `k8s-file` for Podman (both untested).
 services:
   leasehold:
     image: leasehold:0.8.0

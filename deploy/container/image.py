@@ -9,6 +9,15 @@ The results are in build/image:
 
 armel is for every 32-bit ARM processor from ARMv5 on. Downloads stay in ~/.cache/leasehold/debian.
 deploy/release builds the same, and adds the other files of a release.
+
+The static program differs from that of the package:
+  - It finds hosts only in /etc/hosts and DNS, and users and groups only in the files in /etc.
+  - It calls other servers by HTTP/1.1, trusts the CAs of the system or of $SSL_CERT_FILE, and ignores openssl.cnf.
+  - Outside the image, it needs the files of Debian's ieee-data for vendor names, and diffutils for `settings diff` and
+    `settings edit`.
+
+For a much larger image with GNU coreutils, grep, sed, nano and all encodings, build from source on Debian 12, and run:
+  deploy/container/image.py --packages --program build/release/server/leasehold amd64
 """
 import argparse
 import csv

@@ -9,8 +9,17 @@
 #include "server/app/state.h"
 #include "server/config/node_home.h"
 
-/* What a node does when it cannot serve. The lower layers log the cause. This file knows the kind
- * of node, so it adds the next step, or turns to the set-up page. No step deletes anything. */
+/*
+ * What a node does when it cannot serve. The lower layers log the cause. This file knows the kind
+ * of node, so it adds the next step, or turns to the set-up page. No step deletes anything.
+ *
+ * A removed node in a container or on OpenWrt shows that page too. A node that runs with --config,
+ * without HTTPS, or with a node.yaml outside its data directory has no such page. It exits instead,
+ * or stays idle if it was removed and runs in a container or on OpenWrt.
+ *
+ * Each way out keeps the old files in replaced-* in the data directory, and puts them back if it
+ * fails.
+ */
 
 enum { STEP_MAX = 256 };
 

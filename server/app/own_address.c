@@ -20,6 +20,8 @@
  * subnet. Only a host with a single interface follows within the subnet when that gets a new name.
  * node.yaml stays as it is, and an operator's own is taken literally. The peers learn the address
  * from the node's Hello.
+ *
+ * The node restarts to take the new address, unless it would then stop serving for lack of quorum.
  */
 
 static const char interface_file[] = "interface";

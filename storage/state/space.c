@@ -20,6 +20,10 @@
  * snapshot that it may never need. So a snapshot is installed in one transaction only if the disk
  * has ample room. Otherwise it is committed in pieces, without the row of `meta`, and a start
  * rebuilds such a database.
+ *
+ * A node that is below its reserve restarts after ten seconds to compact its database, if it has no
+ * quorum or a database file of 0.4.0 or older. It does not restart while it serves clients without
+ * quorum.
  */
 enum {
     SHRINK_PAGES = 256, /* per call; moving them takes about a millisecond */

@@ -121,7 +121,10 @@ const struct ctl_command ctl_commands[] = {
         .more = "On a terminal it begins with the problems that need attention, and the steps that fix them. "
                 "There, Raft's term and index, the digest, and the alerts that follow from another one need --verbose. --watch updates the screen every two seconds. "
                 "--check prints one line for monitoring; the exit code is 0 if all is well, 1 "
-                "for a warning, and 2 for a critical problem or when the node does not answer.",
+                "for a warning, and 2 for a critical problem or when the node does not answer.\n\n"
+                "Without quorum, it says when the first and the last client will lose their "
+                "addresses, provided that they keep renewing. With --json, these times are in "
+                "outage.",
         .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WATCH), OPT(VERBOSE), OPT(CHECK)),
         .run = ctl_status,
     },
@@ -153,7 +156,11 @@ const struct ctl_command ctl_commands[] = {
         .more = "Tries the kernel, the sockets, and the file system of DIRECTORY "
                 "(" CTL_DATA_DIR "). It needs no node and no settings, sends no packet, and "
                 "removes the files that it writes. Run it as root. The exit code is 1 if a check "
-                "fails. INSTALL.md in /usr/share/doc/leasehold explains the results.",
+                "fails.\n\n"
+                "If a line says limited, a node runs with the restriction that it names. If one says "
+                "failed, a server cannot run; a witness needs neither raw sockets nor port 67. To "
+                "report a platform, send the whole output with the device's model and system "
+                "version, and the node's log if it does not start.",
         .options = OPTIONS(OPT(JSON)),
         .run = ctl_platform_check,
     },
@@ -266,7 +273,8 @@ const struct ctl_command ctl_commands[] = {
         .text = "list the nodes: what they do, how far they are, when they were last seen",
         .more = "Says whether each one serves, is drained or is silent (unreachable), who leads, how far each "
                 "has applied the log and how many entries it lags behind, and its delay "
-                "thresholds.",
+                "thresholds.\n\n"
+                "With an offline CA, it keeps showing the old address of a node that has moved.",
         .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
         .run = ctl_node_list,
     },
@@ -278,7 +286,10 @@ const struct ctl_command ctl_commands[] = {
                 "control of the cluster.\n\n"
                 "If one of two nodes is dead, the other has no quorum. With --replace, it then "
                 "asks whether the dead one is off for good, and first restarts as a cluster of one, "
-                "as leasehold recover does. Wipe the disk of a node that you have replaced.",
+                "as leasehold recover does. Wipe the disk of a node that you have replaced.\n\n"
+                "A script answers that question with --yes. The set-up page can also replace or remove a "
+                "node that has joined and no longer answers. A new node cannot join at the address "
+                "and port with which an existing node was added.",
         .options = OPTIONS(API, OPT(JSON), OPT(AS_WITNESS), OPT(STANDBY), OPT(REPLACE), OPT(JOIN_FOR), OPT(YES)),
         .run = ctl_node_invite,
     },
@@ -330,7 +341,12 @@ const struct ctl_command ctl_commands[] = {
                 "after that node returns.\n\n"
                 "If a node has lost its disk, first start it with an empty data directory and join: "
                 "yes in its node.yaml. The cluster then removes it and adds it again. It votes when "
-                "it has received everything. A node with a damaged log does this by itself.",
+                "it has received everything. A node with a damaged log does this by itself.\n\n"
+                "If a recovery has left two clusters, compare their events --audit and lease list. "
+                "Then run this on the one that you keep, for each node of the other, while that "
+                "node runs. Do so even if you have run it before. If the one that you keep does not "
+                "serve, first stop all nodes that serve, and run leasehold recover on one of its "
+                "nodes.",
         .options = OPTIONS(API, OPT(JSON)),
     },
     {
@@ -341,7 +357,8 @@ const struct ctl_command ctl_commands[] = {
         .more = "You can then stop the node without clients noticing. It stays a member, keeps "
                 "its data, and still answers clients that renew directly at its address. It "
                 "stays drained, even over restarts, until node resume. The command is refused "
-                "if no other node would answer, unless you add --force.",
+                "if no other node would answer, unless you add --force.\n\n"
+                "It also needs --force while the witness is down, because no server may fail then.",
         .options = OPTIONS(API, OPT(JSON), OPT(FORCE)),
     },
     {
@@ -431,7 +448,11 @@ const struct ctl_command ctl_commands[] = {
                 "node of this host or of --config, and is named after the cluster, the "
                 "node and the time in UTC. Only such files of this node are deleted, and only "
                 "after the new one is on disk. If the command fails, the cluster has the alert "
-                "backup-failed until it succeeds again.",
+                "backup-failed until it succeeds again.\n\n"
+                "Only a run that cannot read node.yaml raises no alert. The dashboard's page "
+                "Cluster shows the last backup of each node. Several nodes can share a directory. "
+                "Rename a file to keep it for good. For another time of day, clear and set "
+                "OnCalendar= with systemctl edit leasehold-backup.timer.",
         .options = OPTIONS(OPT(CONFIG), OPT(KEEP), OPT(JSON)),
         .run = ctl_snapshot_rotate,
     },
@@ -479,11 +500,15 @@ const struct ctl_command ctl_commands[] = {
                 "main address or at --address, and starts. It refuses while another DHCP server "
                 "answers, unless you add --force. Then add the others with node invite.\n\n"
                 "Accounts, tokens and other secrets come back with the passphrase of the backup. A "
-                "terminal asks for it; otherwise add --passphrase-file.\n\n"
+                "terminal asks for it; otherwise add --passphrase-file. After a wrong passphrase "
+                "or an interruption, run the command again.\n\n"
                 "With an offline CA, restore the same FILE on every member of the new cluster, and "
                 "start them. --config names the member's node.yaml, and this the directory, which "
-                "must be missing or empty. Nodes of the old cluster cannot join the new one. If "
-                "you run the command as root, the new files get the same owner as the directory.\n\n"
+                "must be missing or empty. If you run the command as root, the new files get the "
+                "same owner as the directory.\n\n"
+                "Nodes of the old cluster cannot join the new one, and are rejected as another cluster "
+                "of the same name. New clients first get the addresses that the old cluster has "
+                "probably not given out since the backup.\n\n"
                 "The new cluster keeps the server DUID, so IPv6 clients go on renewing. For a "
                 "copy that runs beside the original, add --new-identity on every member.",
         .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(NEW_IDENTITY), OPT(PASSPHRASE_FILE), OPT(JSON)),
@@ -498,7 +523,11 @@ const struct ctl_command ctl_commands[] = {
                 "and keeps its old files in the data directory. Nothing is lost unless the others "
                 "went on without it; for that case, it holds leases longer and probes addresses first.\n\n"
                 "An old node that returns stops serving as soon as it reaches the new cluster. "
-                "leasehold node rejoin takes it in again.",
+                "leasehold node rejoin takes it in again. Until then it has no accounts. To "
+                "recover it in a browser, sign in as after a forgotten password.\n\n"
+                "The command also refuses if it reaches a node with newer leases. If it is "
+                "interrupted, run it again. The next node that joins may get a number that is a "
+                "hundred higher.",
         .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(JSON)),
         .run = ctl_recover,
     },
@@ -509,7 +538,8 @@ const struct ctl_command ctl_commands[] = {
                 "other programs, with exit code 1; restart the node to rebuild the database "
                 "from its snapshot and its log. With --all-nodes the other nodes must be up, "
                 "and must have the same digest at the same log entry. Run the command on each "
-                "node to read their databases.",
+                "node to read their databases.\n\n"
+                "The lease history is not compared between nodes.",
         .options = OPTIONS(API, OPT(JSON), OPT(ALL_NODES)),
         .run = ctl_verify,
     },

@@ -9,6 +9,12 @@
 #include "server/manage/admin/status/service.h"
 #include "server/manage/admin/status/verdict_nodes.h"
 
+/*
+ * What was seen of a node in a network outlasts a restart of that node, and is forgotten only after
+ * all nodes were off. The headline says "All is well so far" while a network has had no client, and
+ * after a first sign of a fault.
+ */
+
 static const char *const seen_texts[SEEN_KINDS] = {
     [SEEN_HEARD] = "no answer seen yet",        [SEEN_NOTHING] = "not seen yet",
     [SEEN_MISSED_ONE] = "missed some requests", [SEEN_IGNORED_ONCE] = "offers were ignored",
