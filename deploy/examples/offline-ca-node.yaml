@@ -42,6 +42,15 @@
 # Then run this on any member. With --standby, the node neither votes nor answers clients.
 #
 #        leasehold node add 4 10.0.0.4:6767
+#
+# `leasehold pki renew` keeps a node's key. To replace the key, run `leasehold pki issue --force`
+# with the node's number, and repeat step 2. The other nodes refuse the old key once they have seen
+# the new one.
+#
+# To change to another CA:
+# 1. On each node, put both CA certificates into ca.pem, and both revocation lists into crl.pem.
+# 2. Give each node a certificate from the new CA.
+# 3. Remove the old CA from both files on each node.
 
 # Each node has a number of its own.
 node: 1

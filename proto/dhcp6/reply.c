@@ -3,6 +3,11 @@
 #include "base/reader.h"
 #include "proto/dhcp6/option.h"
 
+/*
+ * `information-refresh` is at least 600 s, and one day by default. If the settings have no
+ * `erp-local-domain`, the server passes on the one that a relay supplies (RFC 6422).
+ */
+
 enum {
     DRAFT_SIZE = 2 * MESSAGE6_SIZE_MAX, /* oversized, to measure by how much a part is too long */
     REFRESH_DEFAULT_S = 86400,          /* RFC 9915 7.6 */

@@ -10,6 +10,11 @@
  *
  * Suspended exchanges keep the index of their link and the name of its network. So a link never
  * changes its slot, a removed link leaves its slot vacant, and names live as long as the process.
+ *
+ * The links follow a change within a second. If more networks match than a node can serve
+ * (docs/LIMITS.md), it serves the first ones. It serves on an interface that got its address by
+ * DHCP too, but warns that it may lose the address. It ignores loopback, PPP, bridge ports, /32
+ * addresses and the virtual IP.
  */
 struct kept_name {
     struct kept_name *next;

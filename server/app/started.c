@@ -16,6 +16,8 @@
  * Without its disk, a node looks like a new one: it would found an empty cluster, and give out
  * addresses that clients still use. Only a file outside the data directory tells the two apart.
  * The systemd unit creates it for a server that may not write there.
+ *
+ * A node with `join: yes` does not need the file node.yaml.started.
  */
 
 /* Returns false if the node needs no such file, because it never founds a cluster or loses its

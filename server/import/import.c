@@ -42,6 +42,14 @@
  * subnet, and the whole prefix goes into `links`. Delegated prefixes cannot contain a subnet. A
  * host with a reserved address gets a second one if another subnet of its network has a pool, and
  * each such host is reported.
+ *
+ * `leasehold import --output` does not overwrite a file, and without that option the TSIG keys are
+ * neither written nor printed. With --strict, the command writes nothing if the report has a
+ * problem.
+ *
+ * If the old server pinged addresses and has several networks, the subnets get
+ * `conflict-detection: yes`. Other servers can give a client one boot file in the header and
+ * another in option 67; Leasehold gives it one, and the import reports such clients.
  */
 
 const struct import_format import_formats[] = {

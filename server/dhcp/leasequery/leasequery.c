@@ -29,6 +29,11 @@
  * costs no memory. A lifetime beyond the promise is reported only after a node was unheard
  * (docs/internals/PROTOCOL.md, Leasequery). If it were always the end of the hold, relays would
  * keep their routes too long in a healthy cluster.
+ *
+ * To mirror all IPv6 leases, a requestor starts an active query, and then a bulk query on a second
+ * connection. If the node fails, it connects to another node, and gives the highest base time that
+ * it has received as the start time. After DataMissing, it repeats the bulk query without time
+ * limits.
  */
 
 typedef void waiting_answer(

@@ -9,7 +9,15 @@
 #include "server/import/plan/named.h"
 #include "server/import/plan/options.h"
 
-/* IPv6 subnets, address pools and prefix delegation, and their conversion to our model. */
+/*
+ * IPv6 subnets, address pools and prefix delegation, and their conversion to our model.
+ *
+ * The report names these differences of DHCPv6. A client gets an address in every subnet of a
+ * shared network, not only in one. An address range ends with its first /64, and delegated prefixes
+ * must be /32 to /64. Temporary addresses, the `unicast` option and S46 rules are left out; the
+ * rules can be added as options. `names` is taken from the IPv4 file only, and then applies to both
+ * families.
+ */
 
 const char plan_usual_preferred[] = "62.5%";
 const char plan_names_of_ipv6[] =

@@ -18,6 +18,9 @@
  * - If a client has several active leases in one network, the one that expires last wins. In IPv6
  *   this applies per IA and /64.
  * - Kea's files are also read after a spreadsheet has saved them.
+ *
+ * A lease is refused if its address is in no pool, or is leased to or reserved for another client.
+ * With --partial, the command skips such leases and unreadable lines.
  */
 
 void plan_add_lease(struct plan *p, const struct plan_lease *lease)

@@ -5,6 +5,20 @@
 
 #include "base/printable.h"
 
+/*
+ * The causes of those messages of a failed sign-in that do not name their remedy:
+ *
+ * "Did not send its configuration": the provider is down, its name does not resolve, or `ca` is
+ * missing.
+ *
+ * "Does not accept this node's client-id and secret": one of them is wrong, has expired, or has
+ * characters that the provider misreads.
+ *
+ * "Sent no groups": the claim is missing at the provider, or `groups-claim` or `scopes` is wrong.
+ *
+ * "Begin again": five minutes have passed, another tab began a sign-in, or the node has restarted.
+ */
+
 bool oidc_fail(struct oidc_error *error, enum oidc_fault fault, const char *format, ...)
 {
     va_list args;

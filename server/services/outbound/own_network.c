@@ -5,6 +5,11 @@
 #include "base/bytes.h"
 #include "base/own.h"
 
+/*
+ * Mail, the command line and requests to loopback never use the proxy of the environment. A server
+ * with a private address, or in one of the node's subnets, is tried directly first.
+ */
+
 /* Returns the octets of an IP address, and none for NULL or another family. */
 static struct bytes octets_of(const struct sockaddr *address)
 {

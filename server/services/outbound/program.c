@@ -18,6 +18,8 @@
 #include "base/monotonic.h"
 #include "base/own.h"
 
+/* A program that the node runs, such as a hook, gets no capabilities at all. */
+
 enum { VARIABLES = 64, OUTPUT_CHECK_MS = 50, EXIT_CHECK_MS = 5 };
 
 struct running {

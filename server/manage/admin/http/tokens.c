@@ -15,6 +15,14 @@
  * A token expires by wall time, because cluster time stands still during an outage. No request asks
  * a quorum about its token, since that would lock operators out when they are needed. A restore
  * lists the tokens, because it may revive removed ones.
+ *
+ * A token of the file works on each node that has that file, and is independent of a cluster token
+ * with the same name. Token files may be joined, and may have comments with `#`. If a line is
+ * wrong, or others than its owner can write the file, the node refuses all its tokens, and logs
+ * event=no-tokens.
+ *
+ * A repeated wrong token counts once towards the lockout of its address, so a monitor with a
+ * removed token locks nobody out.
  */
 
 _Static_assert((int)TOKEN_HASH_SIZE == (int)TOKEN_FILE_HASH, "a hash is a hash");

@@ -7,6 +7,8 @@
  * On a follower, NXDOMAIN needs a quorum read, because the follower may lag behind the client's
  * ACK, and a resolver caches the denial. Positive answers never wait. Queries for other types get
  * NODATA, because resolvers take REFUSED or NOTIMP for a broken server.
+ *
+ * A node answers A, AAAA, PTR, CNAME, SOA and NS queries.
  */
 
 /* SOA timers. There are no secondaries, so these are simply what zone checkers expect. */

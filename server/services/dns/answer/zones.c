@@ -8,6 +8,11 @@
 #include "proto/dns/reverse.h"
 #include "storage/settings/names.h"
 
+/*
+ * A reverse zone covers at least a whole /24. In IPv6, its length is rounded to a multiple of four
+ * bits.
+ */
+
 /* A run of adjacent reverse zones with the same prefix length. */
 struct reverse_run {
     uint8_t length;

@@ -6,6 +6,12 @@
 
 #include "base/hash.h"
 
+/*
+ * A node reads the file of `names: keys` at each start and reload. If that file has exactly one
+ * key, zones without `key` use the key of that name. Where file and cluster have a key of the same
+ * name, the node uses the cluster's.
+ */
+
 const char *stored_key_id(const char *name, char out[STORED_KEY_ID_MAX])
 {
     if (strlen(name) < STORED_KEY_ID_MAX) {

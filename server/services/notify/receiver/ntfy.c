@@ -4,7 +4,11 @@
 #include "server/services/notify/receiver/format.h"
 #include "server/services/notify/receiver/sending.h"
 
-/* A notification for a topic of ntfy. */
+/*
+ * A notification for a topic of ntfy.
+ *
+ * Critical alerts are sent with ntfy's priority 5, warnings with 4, and all else with 3.
+ */
 
 char *format_ntfy(const struct notification *n, const char *topic)
 {

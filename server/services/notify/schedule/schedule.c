@@ -20,6 +20,9 @@
  * A queue would replay stale alarms after a receiver's outage. A message that may have arrived is
  * repeated only a few times, because retrying for ever floods a person. Hooks, by contrast, promise
  * every event, so they keep their progress in the log, and stop without quorum.
+ *
+ * With `also: [new-client]`, a client with IPv4 and IPv6 is announced once, if its MAC address or
+ * DUID shows that both leases are its own.
  */
 
 /* The low bits of a counter: the last thing that the receiver accepted about the alert. */

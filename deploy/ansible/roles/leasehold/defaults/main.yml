@@ -17,6 +17,8 @@ leasehold_interface: "{{ leasehold_links[0].interface }}"
 leasehold_admin_password: ""
 
 # True: a new cluster gets an offline CA, and uses the variables below. Each host then needs its own leasehold_node.
+# A cluster that has /etc/leasehold/node.yaml, or a CA in leasehold_pki, keeps its offline CA even if this is false. The role then
+# writes node, data, cluster, links and notify in node.yaml, and keeps the sections that you add.
 leasehold_offline_ca: false
 # Address and port on which a node listens for the others.
 leasehold_address: "{{ ansible_host }}"
