@@ -41,7 +41,6 @@ add_library(config STATIC
   values.c
   walk.c
   walk_read.c
-  yaml_edit.c
   yaml_error.c
   yaml_json.c
   yaml_out.c

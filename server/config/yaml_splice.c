@@ -14,6 +14,7 @@
 
 enum {
     MILESTONE = 64, /* characters */
+    STEP_MAX = 64,  /* of a path */
     ADDED = INT32_MAX,
 };
 
@@ -132,6 +133,23 @@ unsigned yaml_splice_length(const struct yaml_splice *s, int list)
 int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i)
 {
     return i < yaml_splice_length(s, list) ? value_at(node_of(s, list), i) : 0;
+}
+
+int yaml_splice_at(const struct yaml_splice *s, const char *path)
+{
+    int node = YAML_SPLICE_ROOT;
+
+    while (*path != '\0') {
+        const size_t n = strcspn(path, "/");
+        char step[STEP_MAX];
+
+        (void)snprintf(step, sizeof step, "%.*s", (int)n, path);
+        node = is_type(s, node, YAML_SEQUENCE_NODE)
+                   ? yaml_splice_item(s, node, (unsigned)strtoul(step, NULL, 10))
+                   : yaml_splice_find(s, node, step);
+        path += n + (path[n] == '/');
+    }
+    return node;
 }
 
 /* --- places in the text --- */

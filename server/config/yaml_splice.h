@@ -28,6 +28,9 @@ int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key);
 int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i);
 unsigned yaml_splice_length(const struct yaml_splice *s, int list);
 
+/* Returns the node at a @path like "networks/0/options", or 0. "" is the root. */
+int yaml_splice_at(const struct yaml_splice *s, const char *path);
+
 /* Gives @key the value @yaml, and adds the key if it is missing. NULL removes the key. */
 void yaml_splice_set(struct yaml_splice *s, int mapping, const char *key, const char *yaml);
 

@@ -107,6 +107,7 @@ add_library(ctl STATIC
   setup/old_files.c
   setup/question.c
   setup/question_delay.c
+  setup/question_edits.c
   setup/question_options.c
   setup/question_pools.c
   setup/restore.c

@@ -107,14 +107,14 @@ static void lengthen(struct asking *a, void *data)
         return;
     }
     (void)snprintf(path, sizeof path, "%s/lease-time", a->path);
-    if (!yaml_edit_has(a->edit, path)) {
+    if (!question_has(a, path)) {
         (void)snprintf(
             path,
             sizeof path,
             "networks/%td/lease-time",
             a->clients.network - a->settings->networks);
     }
-    yaml_edit_set(a->edit, yaml_edit_has(a->edit, path) ? path : "lease-time", data);
+    question_set(a, question_has(a, path) ? path : "lease-time", data);
 }
 
 static void ask_lease_time(struct asking *a)

@@ -4,7 +4,7 @@
 #include <jansson.h>
 
 #include "proto/peer.h"
-#include "server/config/yaml_edit.h"
+#include "server/config/yaml_splice.h"
 #include "server/import/files/import_files.h"
 #include "server/manage/review/clients.h"
 
@@ -19,14 +19,18 @@
 struct asking {
     const struct settings *settings;
     const struct import_set *files;
-    const json_t *answers;  /* texts by id */
-    struct yaml_edit *edit; /* of the text of `settings`; gets the answers */
-    json_t *questions;      /* out */
+    const char *text;      /* of `settings` */
+    const json_t *answers; /* texts by id */
+    json_t *questions;     /* out */
+
+    struct yaml_splice *splice; /* of `text`, once it is needed */
+    json_t *edits;              /* by path, and then by key */
+    bool has_failed;
 
     /* The subnet at hand */
     struct clients clients;
     bool is_main; /* this node's own, or else the first with clients */
-    /* For titles, like "lan (10.0.0.0/24)", and for `edit` */
+    /* For titles, like "lan (10.0.0.0/24)", and for edits */
     char name[NETWORK_NAME_MAX + IP4_PREFIX_TEXT_MAX + sizeof " ()"];
     char path[sizeof "networks/4294967295/subnets/4294967295"];
 };
@@ -44,7 +48,16 @@ void question_delays(struct asking *a);
 /* Fills in a->questions for all subnets. */
 void question_all(struct asking *a);
 
+/* Ends the asking. Returns the malloc()ed text with the answers, or NULL when out of memory. */
+char *question_text(struct asking *a);
+
 /* --- for the questions --- */
+
+/* A path is like "networks/0/subnets/2/options/routers", and a value is YAML on one line. The list
+ * or the mapping that gets it is added if it is missing. question_has() sees no edits. */
+bool question_has(struct asking *a, const char *path);
+void question_set(struct asking *a, const char *path, const char *value);
+void question_append(struct asking *a, const char *path, const char *value);
 
 struct question {
     const char *kind; /* the id in the main subnet; in others, their prefix follows */

@@ -32,7 +32,7 @@ static void let_wait(struct asking *a, const struct plan *router, uint64_t node)
         if (delay != NULL) {
             (void)snprintf(path, sizeof path, "networks/%u/delay-threshold", i);
             (void)snprintf(value, sizeof value, "{node: %" PRIu64 ", value: %s}", node, delay);
-            yaml_edit_append(a->edit, path, value);
+            question_append(a, path, value);
         }
     }
 }

@@ -121,7 +121,7 @@ static void ask(struct asking *a, const struct option_question *option, const st
         json_decref(text);
     }
     (void)snprintf(path, sizeof path, "%s/options/%s", a->path, option->name);
-    yaml_edit_set(a->edit, path, value);
+    question_set(a, path, value);
     question_close(a, answer, NULL);
 }
 

@@ -121,7 +121,7 @@ static void take(struct asking *a, const char *answer)
         char value[QUESTION_VALUE_MAX];
 
         (void)snprintf(value, sizeof value, "{range: %s}", format_range(r.at[i], range));
-        yaml_edit_append(a->edit, path, value);
+        question_append(a, path, value);
     }
     question_close(a, answer, NULL);
 }

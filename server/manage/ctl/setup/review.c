@@ -222,14 +222,10 @@ static char *ask(const struct review *r, const struct settings *settings, json_t
         .settings = settings,
         .files = &r->files->set,
         .answers = r->is_edited ? NULL : r->answers,
-        .edit = yaml_edit_new(r->settings),
+        .text = r->settings,
         .questions = json_array(),
     };
 
-    if (a.edit == NULL) {
-        json_decref(a.questions);
-        return NULL;
-    }
     question_all(&a);
 
     /* They get no fields, because what the edited text says is the decision. */
@@ -239,7 +235,7 @@ static char *ask(const struct review *r, const struct settings *settings, json_t
     }
     (void)json_array_extend(questions, a.questions);
     json_decref(a.questions);
-    return yaml_edit_end(a.edit);
+    return question_text(&a);
 }
 
 /* What was left out of the files may have belonged to any subnet. */
