@@ -68,6 +68,7 @@ set_tests_properties(system.arm system.small_routers PROPERTIES PROCESSORS 2 COS
 system_test(edits)
 system_test(capabilities)
 system_test(small_memory)
+system_test(calc)
 system_test(answer)
 system_test(relays SHORT)
 system_test(ways)

@@ -27,9 +27,10 @@ static bool is_guarded(const char *text)
 TEST(what_would_become_a_number_or_a_date_is_guarded)
 {
     static const char *const fragile[] = {
-        "007",      "1/0/12", "1-2",   "1.10",         "1,5",    "1e5",      "00:11",
-        "01:02:03", "50%",    "(5)",   "123456789012", "true",   "FALSE",    "=1+1",
-        "#N/A",     "'007",   "5 мая", "May 5",        "Dec-24", "12:30 PM",
+        "007",      "1/0/12", "1-2",   "1.10",         "1,5",     "1e5",      "00:11",
+        "01:02:03", "50%",    "(5)",   "123456789012", "true",    "FALSE",    "=1+1",
+        "#N/A",     "'007",   "5 мая", "May 5",        "Dec-24",  "12:30 PM", "5 €",
+        "€5",       "5 ₽",    "1 Мая", "1 Янв",        "3. März", "3 déc.",   "Wahr",
     };
     static const char *const safe[] = {
         "0",           "101",          "10.0.0.5", "10.0.0.0/24", "00:11:22:33:44:55",
@@ -53,6 +54,7 @@ TEST(wear_is_told_from_an_edit)
     assert_true(csv_is_worn("РљРѕС‚ 2", "Кот 2"));
     assert_true(csv_is_worn("BÃ¼ro", "Büro"));
     assert_true(csv_is_worn("РњР?Р", "МИР")); /* its last byte was read as a blank */
+    assert_true(csv_is_worn("10100100100", "10.100.100.100"));
     assert_false(csv_is_worn("Собака", "Кот"));
     assert_false(csv_is_worn("РљРѕС‚ 3", "Кот 2"));
     assert_false(csv_is_worn("B?ro", "Buro"));

@@ -65,6 +65,12 @@ TEST(a_table_as_people_save_it_is_read_like_a_clean_one)
         HEADER "# old\n#10.0.0.4," MAC "\n" HEADER "10.0.0.5," MAC ",printer,\"floor 2, left\"\n",
         "address,subnet,mac,hostname,comment\n10.0.0.5,10.0.0.0/24," MAC
         ",printer,\"floor 2, left\"",
+        "Name;Fixed IP;MAC;Comment\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "Name;Адрес;Маска;Шлюз;MAC-адрес;Notes\nprinter;10.0.0.5;255.0.0.0;10.0.0.1;" MAC
+        ";floor 2, left\n",
+        "Name;IP-Adresse;Gerät;Notes\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "Hostname;Host;MAC;Notes\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "Name;;MAC;Notes\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
         "address,network,subnet,mac,hostname,comment\n\"10.0.0.5,,," MAC
         ",printer,\"\"floor 2, left\"\"\"\r\n",
     };
@@ -104,8 +110,31 @@ TEST(the_tables_of_other_commands_and_of_windows_are_read)
         "{\"address\":\"10.0.0.5\",\"hw-address\":\"" MAC "\"}");
 }
 
+TEST(no_address_is_lost_under_an_unknown_heading)
+{
+    assert_string_equal(
+        read_all("Имя;Адрес;MAC\nx;;" MAC "\ny;192168100200;\n", false),
+        "{\"hw-address\":[\"" MAC "\"]}{\"address\":\"192.168.100.200\"}");
+    assert_string_equal(
+        read_all("name;v4;v6;mac\n;10.0.0.500;2001:db8::5\n", false),
+        "{\"address\":\"10.0.0.500\",\"address6\":[\"2001:db8::5\"]}");
+    assert_string_equal(
+        read_all("name,mac,Gateway,Room\n," MAC ",10.0.0.1,1.2\n", false),
+        "{\"hw-address\":[\"" MAC "\"]}");
+}
+
+TEST(a_row_of_any_length_takes_little_memory)
+{
+    static char file[100000] = "mac,tags\n" MAC ",";
+
+    memset(strchr(file, '\0'), 'a', sizeof file / 2);
+    assert_string_equal(read_all(file, false), "line 2: tags: it is too long for a reservation\n");
+}
+
 TEST(what_is_ignored_is_told)
 {
+    assert_string_equal(
+        read_all("mac,Адрес\n,10.0.0.5", true), "column 2, \"Адрес\", is read as the address\n");
     assert_string_equal(
         read_all("Office\nip,mac,Hostnmae\n", true),
         "the header is in line 2; what is above is ignored\ncolumn 3, \"Hostnmae\", is ignored\n");
@@ -128,6 +157,8 @@ TEST(what_is_wrong_or_ambiguous_is_named)
         { "10.0.0.5," MAC "\n",                            "no header is found"                                       },
         { "ip,hostname\n10.0.0.5,a\n",                     "no header is found"                                       },
         { "ip,mac,IP address\n",                           "line 1: the columns \"ip\" and \"IP address\" could both" },
+        { "name,mac,old,new\n,,10.0.0.1,10.0.0.2\n",
+         "line 1: the columns \"old\" and \"new\" could both"                                                         },
         { "ip,mac,name,host\n",                            "line 1: the columns \"name\" and \"host\" could both"     },
         { HEADER "\r\n10.0.0.5," MAC ",a,floor 2, left\n", "line 3: the row has 5 cells"                              },
         { HEADER "10.0.0.5," MAC ",a,\"x\n10.0.0.6\n",     "line 2: a cell begins with a quote"                       },
@@ -157,6 +188,8 @@ int main(void)
         cmocka_unit_test(a_table_as_people_save_it_is_read_like_a_clean_one),
         cmocka_unit_test(a_name_that_is_no_host_name_goes_into_the_comment),
         cmocka_unit_test(the_tables_of_other_commands_and_of_windows_are_read),
+        cmocka_unit_test(no_address_is_lost_under_an_unknown_heading),
+        cmocka_unit_test(a_row_of_any_length_takes_little_memory),
         cmocka_unit_test(what_is_ignored_is_told),
         cmocka_unit_test(a_text_that_begins_like_a_remark_is_a_row),
         cmocka_unit_test(what_is_wrong_or_ambiguous_is_named),

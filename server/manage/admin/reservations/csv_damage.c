@@ -1,5 +1,6 @@
 #include "server/manage/admin/reservations/csv_damage.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/own.h"
@@ -12,6 +13,7 @@
 enum {
     PLAIN_DIGITS_MAX = 11, /* Excel saves a longer number with an exponent */
     CYRILLIC_A = 0x410,    /* 0xc0 in windows-1251, where the alphabet begins */
+    CYRILLIC_LETTERS = 32,
     WORD_MAX = 32,
     UTF8_LEAD_MIN = 0xc0,
     NO_BREAK_SPACE = 0xa0,
@@ -27,13 +29,16 @@ static unsigned count(const char *text, char c)
     return n;
 }
 
-/* Returns true if the @n bytes at @word are a month, or its first letters, or AM or PM. */
-static bool is_word_of_dates(const char *word, size_t n)
+/* Returns true if the @n bytes at @word are a month, or its first letters, AM or PM, or a currency. */
+static bool is_word_of_numbers(const char *word, size_t n)
 {
     static const char words[] =
-        " am pm january february march april may june july august september october november "
-        "december январь января февраль февраля марта апрель апреля май мая июнь июня июль июля "
-        "августа сентябрь сентября октябрь октября ноябрь ноября декабрь декабря";
+        " am pm € £ ¥ ₽ ₴ ₸ руб грн january february march april may june july august september "
+        "october november december январь января февраль февраля марта апрель апреля май мая июнь "
+        "июня июль июля августа сентябрь сентября октябрь октября ноябрь ноября декабрь декабря "
+        "januar februar märz mrz mai juni juli oktober dezember janvier février mars avril juin "
+        "juillet août septembre octobre novembre décembre enero febrero marzo abril mayo junio "
+        "julio agosto septiembre octubre noviembre diciembre ";
     char wanted[WORD_MAX] = " ";
 
     if (n < 2 || n + 3 > sizeof wanted) {
@@ -41,6 +46,15 @@ static bool is_word_of_dates(const char *word, size_t n)
     }
     memcpy(wanted + 1, word, n);
     wanted[n + 1] = n == 2 ? ' ' : '\0'; /* "ap" is not April */
+
+    /* The first letter may be a Cyrillic capital. */
+    const uint32_t first =
+        utf8_length((const uint8_t *)word, n) == 2 ? utf8_code((const uint8_t *)word, 2) : 0;
+
+    if (first >= CYRILLIC_A && first < CYRILLIC_A + CYRILLIC_LETTERS) {
+        wanted[1] = (char)(UTF8_LEAD_MIN | (first + CYRILLIC_LETTERS) >> 6);
+        wanted[2] = (char)(0x80 | ((first + CYRILLIC_LETTERS) & 0x3f));
+    }
     return strcasestr(words, wanted) != NULL;
 }
 
@@ -51,7 +65,7 @@ static bool has_no_other_words(const char *text)
         const size_t n = strcspn(text, DIGITS SIGNS);
         const bool is_exponent = n == 1 && ascii_lower(text[0]) == 'e';
 
-        if (!is_exponent && !is_word_of_dates(text, n)) {
+        if (!is_exponent && !is_word_of_numbers(text, n)) {
             return false;
         }
         text += n;
@@ -61,17 +75,22 @@ static bool has_no_other_words(const char *text)
 
 bool csv_may_be_converted(const char *text)
 {
+    static const char *const truths[] = { "true", "false",  "wahr", "falsch", "vrai",
+                                          "faux", "истина", "ложь", "Истина", "Ложь" };
     const size_t n = strlen(text);
 
     if (strspn(text, DIGITS) == n) {
         return n > PLAIN_DIGITS_MAX || (n > 1 && text[0] == '0');
     }
-    if (strcasecmp(text, "true") == 0 || strcasecmp(text, "false") == 0) {
-        return true;
+    for (unsigned i = 0; i < ARRAY_LENGTH(truths); i++) {
+        if (strcasecmp(text, truths[i]) == 0) {
+            return true;
+        }
     }
     /* A host name like "ap1" or "e5" stays a text. No date or time has as many parts as an
      * address. */
-    return (strchr(DIGITS SIGNS, text[0]) != NULL || strpbrk(text, " -") != NULL) &&
+    return (strchr(DIGITS SIGNS, text[0]) != NULL || strpbrk(text, " -") != NULL ||
+            (uint8_t)text[0] >= 0x80) &&
            strpbrk(text, DIGITS) != NULL && count(text, ':') < 3 && count(text, '.') < 3 &&
            strstr(text, "::") == NULL && has_no_other_words(text);
 }
@@ -97,6 +116,30 @@ bool csv_is_rounded(const char *text)
 
     return exponent > text && strncasecmp(exponent, "E+", 2) == 0 && exponent[2] != '\0' &&
            exponent[2 + strspn(exponent + 2, DIGITS)] == '\0';
+}
+
+const char *csv_restore_address(const char *text, char out[IP4_TEXT_MAX])
+{
+    const size_t n = strlen(text);
+    struct ip4 address;
+
+    if (n < strlen("1100100100") || n > strlen("100100100100") || strspn(text, DIGITS) != n) {
+        return text;
+    }
+
+    const char *rest = text + n - strlen("100100100");
+    char dotted[2 * IP4_TEXT_MAX];
+
+    (void)snprintf(
+        dotted,
+        sizeof dotted,
+        "%.*s.%.3s.%.3s.%.3s",
+        (int)(rest - text),
+        text,
+        rest,
+        rest + 3,
+        rest + 6);
+    return ip4_parse_exact(dotted, &address) ? ip4_format(address, out) : text;
 }
 
 /* Removes the first character of @text, and returns it; 0 at the end. */
@@ -145,6 +188,8 @@ bool csv_is_worn(const char *saved, const char *original)
 {
     const struct bytes is = pasted_trim(bytes_of_text(saved));
     const struct bytes was = pasted_trim(bytes_of_text(original));
+    char address[IP4_TEXT_MAX];
 
-    return has_lost_letters(is, was) || is_misread(is, was);
+    return has_lost_letters(is, was) || is_misread(is, was) ||
+           strcmp(csv_restore_address(saved, address), original) == 0;
 }

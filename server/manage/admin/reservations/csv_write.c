@@ -38,7 +38,8 @@ void csv_put_exact(FILE *to, const char *text, bool is_for_spreadsheet)
     /* Spreadsheets also split at ; and tab, and drop padding. */
     const bool is_quoted =
         strpbrk(text, ";\t") != NULL || pasted_trim(bytes_of_text(text)).n != strlen(text);
-    const bool is_guarded = is_for_spreadsheet ? csv_is_fragile(text) : csv_needs_guard(text);
+    const bool is_guarded =
+        is_for_spreadsheet || text[0] == '\'' ? csv_is_fragile(text) : csv_needs_guard(text);
 
     put(to, is_guarded ? "'" : "", text, is_quoted);
 }

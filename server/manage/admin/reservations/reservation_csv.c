@@ -14,17 +14,22 @@
 #include "server/services/json/bounded.h"
 #include "server/services/json/member.h"
 
-enum { HEADING_MAX = 64, QUOTED_MAX = 64 };
+enum {
+    HEADING_MAX = 64,
+    QUOTED_MAX = 64,
+    ROW_BYTES_MAX = 32 * 1024, /* in the cells that are read; far more than a reservation has */
+};
 
 /* How a cell is parsed. */
 enum cell_kind {
     CELL_VALUE,     /* one value, trimmed */
+    CELL_ADDRESS,   /* one IPv4 address */
     CELL_NUMBER,    /* a whole number, which a spreadsheet may write as 1.00 */
     CELL_TEXT,      /* verbatim */
     CELL_COMMENT,   /* verbatim, but line breaks become spaces */
     CELL_LIST,      /* values separated by whitespace, commas or semicolons */
     CELL_ADDRESSES, /* such a list of IPv4 and IPv6 addresses */
-    CELL_MACS,      /* MAC addresses, separated by commas */
+    CELL_MACS,      /* MAC addresses, separated by commas, slashes or lines */
     CELL_CLIENT,    /* a MAC address, under a heading that could also mean another ID */
     CELL_AGENT_ID,  /* text or hex, which must be unambiguous */
     CELL_JSON,
@@ -46,7 +51,8 @@ static const struct reservation_column columns[] = {
     { "network", CELL_VALUE, false, "", "" },
     { "subnet", CELL_VALUE, false, "", "" },
     { "hw-address", CELL_MACS, true,
-      " mac macaddress macaddr hwaddr hardwareaddress physicaladdress ethernetaddress ", "" },
+      " mac macaddress macaddr hwaddr hardwareaddress physicaladdress ethernetaddress mac1 "
+      "macaddress1 lanmac maclan ", "" },
     { "hw-type", CELL_NUMBER, false, "", "" },
     { "client-id", CELL_VALUE, true, " clientidentifier ", "" },
     { "duid", CELL_VALUE, true, " clientduid ", "" },
@@ -58,7 +64,7 @@ static const struct reservation_column columns[] = {
     { "address6", CELL_LIST, false, " ipv6 ipv6address ip6 ", "" },
     { "prefixes", CELL_LIST, false, " prefix ipv6prefix delegatedprefix ", "" },
     { "hostname", CELL_VALUE, false, " computername ", " host name " },
-    { "next-server", CELL_VALUE, false, "", "" },
+    { "next-server", CELL_ADDRESS, false, "", "" },
     { "boot-file", CELL_TEXT, false, " bootfilename ", "" },
     { "server-name", CELL_TEXT, false, "", "" },
     { "options", CELL_JSON, false, "", "" },
@@ -73,6 +79,11 @@ static const struct reservation_column columns[] = {
  * ScopeId. */
 static const struct reservation_column client = { "hw-address", CELL_CLIENT, true, "", " client " };
 
+/* The second card of a host, which has the same address. */
+static const struct reservation_column second_card = {
+    "hw-address", CELL_MACS, false, " mac2 macaddress2 wifimac macwifi wlanmac macwlan ", ""
+};
+
 const char *reservation_csv_heading(unsigned column)
 {
     return column < ARRAY_LENGTH(columns) ? columns[column].key : NULL;
@@ -80,7 +91,7 @@ const char *reservation_csv_heading(unsigned column)
 
 static const char *quoted(struct bytes text, char out[QUOTED_MAX])
 {
-    return printable(text, out, QUOTED_MAX);
+    return printable_utf8(text, out, QUOTED_MAX);
 }
 
 /* --- the header --- */
@@ -122,7 +133,9 @@ static const struct reservation_column *column_of(const struct csv_cell *heading
             return c;
         }
     }
-    return is_vague(&client, heading) ? &client : NULL;
+    return strstr(second_card.others, name) != NULL ? &second_card
+           : is_vague(&client, heading)             ? &client
+                                                    : NULL;
 }
 
 static bool has_heading(const struct csv_record *header, const char *simple)
@@ -136,22 +149,138 @@ static bool has_heading(const struct csv_record *header, const char *simple)
     return i < header->n;
 }
 
-/* Maps the cells of csv->header to columns. Returns false if the row is not a header. */
-static bool take_header(struct reservation_csv *csv)
+/* Returns the index of the header cell for @key, or -1. */
+static int place_of(const struct reservation_csv *csv, const char *key)
 {
-    bool is_of_windows = has_heading(&csv->header, " scopeid ");
+    for (unsigned i = 0; i < csv->header.n; i++) {
+        if (csv->columns[i] != NULL && strcmp(csv->columns[i]->key, key) == 0) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
+/* --- columns that only their values tell --- */
+
+enum value_kind { VALUE_OTHER, VALUE_IPV4, VALUE_IPV6, VALUE_MAC, VALUE_KINDS };
+
+/* It looks at the first word, and takes a mistyped IPv4 address for one too. */
+static enum value_kind kind_of(struct bytes cell)
+{
+    char text[QUOTED_MAX];
+    char restored[IP4_TEXT_MAX];
+    struct identifier mac;
+    struct ip6 address;
+    unsigned n_dots = 0;
+
+    (void)quoted(pasted_trim(cell), text);
+    text[strcspn(text, " ,;/")] = '\0';
+    for (const char *at = text; *at != '\0'; at++) {
+        n_dots += *at == '.';
+    }
+    if ((n_dots == 3 && text[strspn(text, "0123456789.")] == '\0') ||
+        csv_restore_address(text, restored) != text) {
+        return strncmp(text, "255.", strlen("255.")) == 0 ? VALUE_OTHER : VALUE_IPV4;
+    }
+    if (ip6_parse(text, &address)) {
+        return strncasecmp(text, "fe80:", strlen("fe80:")) == 0 ? VALUE_OTHER : VALUE_IPV6;
+    }
+    return strpbrk(text, ":-.") != NULL && identifier_parse(IDENTIFIER_MAC, text, &mac) &&
+                   mac.n == 6
+               ? VALUE_MAC
+               : VALUE_OTHER;
+}
+
+/* Returns true for the heading of addresses that are not the host's own. The Russian words lack their first letter, which may be a capital. */
+static bool is_of_others(const struct csv_cell *heading)
+{
+    static const char *const words[] = { "gateway", "router", "dns",      "server",
+                                         "switch",  "scope",  "relay",    "люз",
+                                         "ервер",   "оутер",  "оммутатор" };
+    char text[QUOTED_MAX];
+    bool is = false;
+
+    (void)quoted(heading->text, text);
+    for (unsigned i = 0; i < ARRAY_LENGTH(words); i++) {
+        is = is || strcasestr(text, words[i]) != NULL;
+    }
+    return is;
+}
+
+/* Gives the column @key those cells of the header that have no sure meaning, and values of @kind in the next
+ * @n_rows rows. If there are several, they become rivals. */
+static void take_by_values(
+    struct reservation_csv *csv, const char *key, enum value_kind kind, size_t n_rows)
+{
+    const struct reservation_column *column = columns;
+    struct csv_reader reader = csv->reader;
+    struct csv_record row;
+    bool is_open[CSV_CELLS_MAX];
+
+    while (strcmp(column->key, key) != 0) {
+        column++;
+    }
+    for (unsigned i = 0; i < csv->header.n; i++) {
+        const struct reservation_column *c = csv->columns[i];
+
+        is_open[i] = c == NULL ? !is_of_others(&csv->header.cells[i])
+                               : c->kind == CELL_VALUE && is_vague(c, &csv->header.cells[i]);
+    }
+    while (n_rows-- > 0 && csv_next(&reader, &row)) {
+        for (unsigned i = 0; i < row.n && i < csv->header.n; i++) {
+            if (is_open[i] && kind_of(row.cells[i].text) == kind) {
+                csv->columns[i] = column;
+                is_open[i] = false;
+            }
+        }
+    }
+}
+
+static void find_addresses(struct reservation_csv *csv, size_t n_rows)
+{
+    if (place_of(csv, "address") >= 0) {
+        return;
+    }
+    take_by_values(csv, "address", VALUE_IPV4, n_rows);
+    if (place_of(csv, "address6") < 0 && place_of(csv, "prefixes") < 0) {
+        take_by_values(csv, "address6", VALUE_IPV6, n_rows);
+    }
+}
+
+/* --- finding the header --- */
+
+static unsigned count_known(const struct reservation_csv *csv, bool *ret_names_client)
+{
+    unsigned n = 0;
+
+    *ret_names_client = false;
+    for (unsigned i = 0; i < csv->header.n; i++) {
+        n += csv->columns[i] != NULL;
+        *ret_names_client |= csv->columns[i] != NULL && csv->columns[i]->names_client;
+    }
+    return n;
+}
+
+/* Maps the cells of csv->header to columns. If @by_values, one known heading is enough for a start.
+ * Returns false if the row is not a header. */
+static bool take_header(struct reservation_csv *csv, bool by_values)
+{
+    const bool is_of_windows = has_heading(&csv->header, " scopeid ");
     bool names_client = false;
-    unsigned n_known = 0;
 
     for (unsigned i = 0; i < csv->header.n; i++) {
         const struct reservation_column *c = column_of(&csv->header.cells[i]);
 
         csv->columns[i] =
             is_of_windows && c != NULL && strcmp(c->key, "client-id") == 0 ? &client : c;
-        names_client = names_client || (c != NULL && c->names_client);
-        n_known += c != NULL;
     }
-    return csv->header.fault == NULL && names_client && n_known >= 2;
+    if (by_values && count_known(csv, &names_client) > 0) {
+        find_addresses(csv, RESERVATION_CSV_TITLE_MAX);
+        if (!names_client) {
+            take_by_values(csv, "hw-address", VALUE_MAC, RESERVATION_CSV_TITLE_MAX);
+        }
+    }
+    return count_known(csv, &names_client) >= 2 && names_client && csv->header.fault == NULL;
 }
 
 /* Finds header and separator, and leaves csv->reader after the header. *@ret_title_line is the
@@ -159,13 +288,14 @@ static bool take_header(struct reservation_csv *csv)
 static bool find_header(struct reservation_csv *csv, struct bytes text, unsigned *ret_title_line)
 {
     static const char separators[] = ",;\t|";
+    const size_t n_separators = strlen(separators);
 
-    for (const char *s = separators; *s != '\0'; s++) {
-        csv->reader = (struct csv_reader){ text, (uint8_t)*s, 1 };
+    for (size_t i = 0; i < 2 * n_separators; i++) {
+        csv->reader = (struct csv_reader){ text, (uint8_t)separators[i % n_separators], 1 };
         *ret_title_line = 0;
         for (unsigned n = 0; n <= RESERVATION_CSV_TITLE_MAX && csv_next(&csv->reader, &csv->header);
              n++) {
-            if (take_header(csv)) {
+            if (take_header(csv, i >= n_separators)) {
                 return true;
             }
             if (*ret_title_line == 0 && csv->header.n > 0) {
@@ -192,7 +322,8 @@ static json_t *settle_rivals(struct reservation_csv *csv, unsigned a, unsigned b
     char first[QUOTED_MAX];
     char second[QUOTED_MAX];
 
-    if (csv->columns[a] == NULL || csv->columns[b] == NULL ||
+    if (csv->columns[a] == NULL || csv->columns[b] == NULL || csv->columns[a] == &second_card ||
+        csv->columns[b] == &second_card ||
         strcmp(csv->columns[a]->key, csv->columns[b]->key) != 0) {
         return NULL;
     }
@@ -211,7 +342,7 @@ static json_t *settle_rivals(struct reservation_csv *csv, unsigned a, unsigned b
         csv->columns[a]->key);
 }
 
-static void note_ignored(const struct reservation_csv *csv, unsigned title_line, json_t *notes)
+static void note_columns(const struct reservation_csv *csv, unsigned title_line, json_t *notes)
 {
     char heading[QUOTED_MAX];
 
@@ -221,13 +352,16 @@ static void note_ignored(const struct reservation_csv *csv, unsigned title_line,
             json_sprintf("the header is in line %u; what is above is ignored", csv->header.line));
     }
     for (unsigned i = 0; i < csv->header.n; i++) {
-        if (csv->columns[i] == NULL) {
+        const struct reservation_column *c = csv->columns[i];
+
+        (void)quoted(csv->header.cells[i].text, heading);
+        if (c == NULL) {
+            (void)json_array_append_new(
+                notes, json_sprintf("column %u, \"%s\", is ignored", i + 1, heading));
+        } else if (c != &client && c != column_of(&csv->header.cells[i])) {
             (void)json_array_append_new(
                 notes,
-                json_sprintf(
-                    "column %u, \"%s\", is ignored",
-                    i + 1,
-                    quoted(csv->header.cells[i].text, heading)));
+                json_sprintf("column %u, \"%s\", is read as the %s", i + 1, heading, c->key));
         }
     }
 }
@@ -244,24 +378,14 @@ json_t *reservation_csv_begin(struct reservation_csv *csv, struct bytes text, js
         return json_string("no header is found; expected a row that names the columns, like "
                            "address,hw-address,hostname,comment");
     }
+    find_addresses(csv, SIZE_MAX);
     for (unsigned b = 1; b < csv->header.n; b++) {
         for (unsigned a = 0; a < b && fault == NULL; a++) {
             fault = settle_rivals(csv, a, b);
         }
     }
-    note_ignored(csv, title_line, notes);
+    note_columns(csv, title_line, notes);
     return fault;
-}
-
-/* Returns the index of the header cell for @key, or -1. */
-static int place_of(const struct reservation_csv *csv, const char *key)
-{
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        if (csv->columns[i] != NULL && strcmp(csv->columns[i]->key, key) == 0) {
-            return (int)i;
-        }
-    }
-    return -1;
 }
 
 /* A column such as "Name" also has names for people, like "Printer upstairs". */
@@ -303,6 +427,14 @@ static void take_list(json_t *fields, const char *key, char *text, const char *b
     }
 }
 
+static json_t *take_address(json_t *fields, const char *key, const char *text)
+{
+    char restored[IP4_TEXT_MAX];
+
+    (void)json_object_set_new(fields, key, json_string(csv_restore_address(text, restored)));
+    return NULL;
+}
+
 static json_t *take_addresses(json_t *fields, char *text)
 {
     static const char between[] = " \t\r\n,;";
@@ -310,8 +442,7 @@ static json_t *take_addresses(json_t *fields, char *text)
     struct ip6 address;
 
     if (strchr(text, ':') == NULL) {
-        (void)json_object_set_new(fields, "address", json_string(text));
-        return NULL;
+        return take_address(fields, "address", text);
     }
     for (char *at = strtok_r(text, between, &rest); at != NULL;
          at = strtok_r(NULL, between, &rest)) {
@@ -384,11 +515,13 @@ static json_t *take_text(json_t *fields, const struct reservation_column *c, cha
             quoted(bytes_of_text(text), shown));
     }
     switch (c->kind) {
+    case CELL_ADDRESS:
+        return take_address(fields, c->key, text);
     case CELL_ADDRESSES:
         return take_addresses(fields, text);
     case CELL_LIST:
     case CELL_MACS:
-        take_list(fields, c->key, text, c->kind == CELL_LIST ? " \t\r\n,;" : ",;");
+        take_list(fields, c->key, text, c->kind == CELL_LIST ? " \t\r\n,;" : ",;/\r\n");
         return NULL;
     case CELL_CLIENT:
     case CELL_AGENT_ID:
@@ -480,6 +613,7 @@ static json_t *take_cells(
     const struct reservation_csv *csv, const struct csv_record *record, json_t *fields)
 {
     char heading[QUOTED_MAX];
+    size_t size = 0;
 
     if (record->fault != NULL) {
         return json_string(record->fault);
@@ -491,8 +625,11 @@ static json_t *take_cells(
             csv->header.n);
     }
     for (unsigned i = 0; i < record->n; i++) {
-        json_t *why =
-            csv->columns[i] == NULL ? NULL : take_cell(fields, csv->columns[i], record->cells[i]);
+        size += csv->columns[i] == NULL ? 0 : record->cells[i].text.n;
+
+        json_t *why = csv->columns[i] == NULL ? NULL
+                      : size > ROW_BYTES_MAX  ? json_string("it is too long for a reservation")
+                                             : take_cell(fields, csv->columns[i], record->cells[i]);
 
         if (why != NULL) {
             json_t *fault = json_sprintf(

@@ -10,6 +10,7 @@
  *
  * The file is Leasehold's own export, or comes from a spreadsheet. The header is the first row that
  * has a client identifier column and one more known column. It also determines the separator.
+ * Addresses and MAC addresses under an unknown heading are found by their form.
  */
 enum { RESERVATION_CSV_TITLE_MAX = 100 }; /* rows allowed before the header */
 
@@ -35,7 +36,7 @@ struct reservation_csv {
 bool reservation_csv_has_header(struct bytes text);
 
 /* Finds the header of @text, which is UTF-8 and borrowed. Appends a message to the array @notes for
- * everything that is ignored. Returns NULL, or an error message as a JSON string. */
+ * everything that is ignored or guessed. Returns NULL, or an error message as a JSON string. */
 json_t *reservation_csv_begin(struct reservation_csv *csv, struct bytes text, json_t *notes);
 
 /* Returns true if the file has a column for @key, so that an empty cell there means "none". */

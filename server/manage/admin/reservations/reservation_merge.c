@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/identifier.h"
 #include "server/manage/admin/reservations/csv_damage.h"
 #include "server/manage/admin/reservations/reservation_csv_write.h"
 #include "server/services/json/member.h"
@@ -27,6 +28,25 @@ static bool is_place(const char *key)
     return strcmp(key, "subnet") == 0 || strcmp(key, "network") == 0;
 }
 
+/* Returns true if @given is one of the @stored MAC addresses of a host. */
+static bool is_one_card(const json_t *given, const json_t *stored)
+{
+    const char *text = json_string_value(json_is_array(given) ? json_array_get(given, 0) : given);
+    char printed[IDENTIFIER_TEXT_MAX];
+    struct identifier mac;
+    bool is = false;
+
+    if (text == NULL || json_array_size(given) > 1 ||
+        !identifier_parse(IDENTIFIER_MAC, text, &mac)) {
+        return false;
+    }
+    (void)identifier_format(IDENTIFIER_MAC, identifier_bytes(&mac), printed);
+    for (size_t i = 0; i < json_array_size(stored); i++) {
+        is = is || strcmp(json_string_value(json_array_get(stored, i)), printed) == 0;
+    }
+    return is;
+}
+
 bool reservation_merge(
     const struct reservation_csv *csv, const struct single_reservation *stored, json_t *fields)
 {
@@ -41,8 +61,11 @@ bool reservation_merge(
             json_object_get(fields, key) == NULL && !reservation_csv_has_column(csv, key);
         const bool is_worn =
             json_is_string(old) && csv_is_worn(member_text(fields, key), json_string_value(old));
+        /* Only an export has shown the other cards, so that leaving them out means something. */
+        const bool is_part = strcmp(key, "hw-address") == 0 && !reservation_csv_is_export(csv) &&
+                             is_one_card(json_object_get(fields, key), old);
 
-        if (!is_place(key) && (is_unsaid || is_worn)) {
+        if (!is_place(key) && (is_unsaid || is_worn || is_part)) {
             is_merged = json_object_set(fields, key, old) == 0 && is_merged;
         }
     }
