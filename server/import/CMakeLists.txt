@@ -160,4 +160,4 @@ add_library(import STATIC
   windows/range.c
   windows/value.c
   windows/windows.c)
-target_link_libraries(import PUBLIC base identifier PRIVATE flags bounded config policy dhcp dhcp6 dns PkgConfig::JANSSON PkgConfig::EXPAT)
+target_link_libraries(import PUBLIC base identifier PRIVATE flags as_yaml bounded config policy dhcp dhcp6 dns PkgConfig::JANSSON PkgConfig::EXPAT)

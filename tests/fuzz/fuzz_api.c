@@ -9,7 +9,7 @@
 #include "server/manage/admin/http/http.h"
 #include "server/manage/admin/leases/import_read.h"
 #include "server/manage/admin/leases/lease_filter.h"
-#include "server/manage/admin/reservations/reservation_task.h"
+#include "server/manage/admin/reservations/reservation_walk.h"
 
 /* Fuzzes the parsers of the HTTP API. The first byte selects one: path, lease filter, import body,
  * reservation or token file. Whatever they accept must be within its limits. */

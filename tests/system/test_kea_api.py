@@ -139,6 +139,8 @@ def test_a_reservation_is_added_read_changed_and_deleted(node):
     ask(node, "reservation-update", {"reservation": {**got, "ip-address": "192.168.77.22"}})
     assert stored(node, "192.168.77.22") == whole | {"address": "192.168.77.22"}
     got6 = ask(node, "reservation-get", key, family=6)
+    ask(node, "reservation-update", {"reservation": {k: got6[k] for k in ("subnet-id", "hw-address", "ip-addresses")}}, family=6)
+    assert stored(node, "192.168.77.22") == whole | {"address": "192.168.77.22"}
     assert "both IPv4 and IPv6" in ask(node, "reservation-del", key, 1)
     ask(node, "reservation-update", {"reservation": {**got6, "ip-addresses": []}}, family=6)
     ask(node, "reservation-del", key)
@@ -175,10 +177,26 @@ def test_subnet_0_has_the_global_reservations(node):
         family=6)
     assert ask(node, "reservation-get", key, family=6)["option-data"][0]["data"] == "2001:db8::53"
     assert ask(node, "reservation-get", key) == got
-    assert "both IPv4 and IPv6" in ask(node, "reservation-del", key, 1)
-    ask(node, "reservation-del", key, family=6)
+    for family in 4, 6:
+        assert "both IPv4 and IPv6" in ask(node, "reservation-del", key, 1, family=family)
+    ask(node, "reservation-update", {"reservation": host}, family=6)
+    ask(node, "reservation-del", key)
     ask(node, "reservation-get", key, 3)
     ask(node, "reservation-del", key | {"subnet-id": 7})
+
+
+@pytest.mark.parametrize("own, other", [(4, 6), (6, 4)])
+@pytest.mark.parametrize("kind, identifier", [("hw-address", "02:00:00:00:02:02"), ("duid", "00:04:02:02")])
+def test_one_family_leaves_the_host_of_the_other_alone(node, own, other, kind, identifier):
+    bare, key = {"subnet-id": 0, kind: identifier}, {"subnet-id": 0, "identifier-type": kind, "identifier": identifier}
+    ask(node, "reservation-add", {"reservation": bare | {"hostname": "pc", "client-classes": ["lab"], "comment": "x"}}, family=own)
+    before = ask(node, "reservation-get", key, family=own)
+    assert "both IPv4 and IPv6" in ask(node, "reservation-del", key, 1, family=other)
+    assert "both IPv4 and IPv6" in ask(node, "reservation-update", {"reservation": bare | {"hostname": "ws"}}, 1, family=other)
+    ask(node, "reservation-update", {"reservation": bare}, family=other)
+    assert ask(node, "reservation-get", key, family=own) == before
+    ask(node, "reservation-update", {"reservation": bare | {"hostname": "ws"}}, family=own)
+    ask(node, "reservation-del", key, family=own)
 
 
 def test_a_client_of_ipv6_gets_its_reservation(node):

@@ -127,6 +127,20 @@ def test_a_reservation_whose_address_is_in_use_waits_and_todays_stays(lab, node,
     assert node.sql("select address from reservations") == [(f"{LAN}.21",)]
 
 
+def test_hosts_that_have_traded_addresses_get_them_back_at_once(lab, node, tmp_path):
+    reserve(node, 31, f"{LAN}.31")
+    reserve(node, 32, f"{LAN}.32")
+    before, file = entered(node), save(node, tmp_path / "backup")
+    swapped = f"ip,mac\n{LAN}.32,{mac(31)}\n{LAN}.31,{mac(32)}\n"
+    send(node, "POST", "/v1/reservations:import?update=yes", swapped, {"Content-Type": "text/csv"})
+    cable = lab.add_client("traders", "02:00:00:00:aa:03")
+    for n, address in (31, f"{LAN}.32"), (32, f"{LAN}.31"):
+        assert RawClient(lab, cable, mac=bytes([2, 0, 0, 0, 0, n])).obtain().yiaddr == address
+    assert equal_rows(lab)
+    node.ctl("snapshot", "revert", str(file), "--yes")
+    assert entered(node) == before and node.sql("select count(distinct version) from reservations") == [(1,)]
+
+
 def test_a_revert_that_is_cut_off_can_be_repeated(lab, node, tmp_path):
     rows = "".join(f"10.9.{1 + n // 250}.{1 + n % 250},{mac(1000 + n)}\n" for n in range(5000))
     assert ask_for_text(node, "POST", "/v1/reservations:import", f"ip,mac\n{rows}", {"Content-Type": "text/csv"})[0] == 200

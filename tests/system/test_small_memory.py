@@ -5,7 +5,7 @@ import re
 import pytest
 from first_start import Visitor, uploads
 from joining import host
-from lab import wait_for
+from lab import request, wait_for
 from office import Office
 from rawclient import DISCOVER, RawClient
 
@@ -36,6 +36,14 @@ def test_an_upload_that_cannot_fit_is_refused():
     with founded() as machine:
         said = machine.owner.post("/v1/setup/review", {"files": uploads({"wrong.npk": bytes(7 * MB)})}, 413)
     assert f"at most {8 * MB} bytes" in said["detail"]
+
+
+def test_a_table_of_reservations_that_cannot_fit_is_refused(node):
+    rows = "".join(f"02:00:00:00:{n >> 8:02x}:{n & 255:02x},pc-{n}\n" for n in range(20000))
+    for table in f"mac,hostname\n{rows}", f"mac,tags\n02:00:00:00:00:01,{'a ' * 2000000}\n":
+        status, _, text = request(node.path("/run/leasehold/api.sock"), "POST", "/v1/reservations:import?dry-run=yes", table,
+                                  {"Content-Type": "text/csv"})
+        assert status == 413 and "has memory for about" in text
 
 
 def test_a_query_gets_a_share(node):

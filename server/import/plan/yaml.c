@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "server/config/settings_file.h"
-#include "server/config/yaml_out.h"
 #include "server/import/plan/dns.h"
 #include "server/import/plan/named.h"
 #include "server/import/plan/reservation_json.h"
+#include "server/services/json/as_yaml.h"
 
 /* Writes a plan as network.yaml. */
 
@@ -189,37 +189,6 @@ static void write_match(struct yaml_out *y, const struct plan_node *condition)
     }
 }
 
-/* Writes a JSON value as YAML in flow style. */
-static void write_json(struct yaml_out *y, const json_t *value)
-{
-    const char *key = NULL;
-    json_t *member = NULL;
-    size_t i = 0;
-
-    if (json_is_object(value)) {
-        yaml_out_map(y, YAML_OUT_FLOW);
-        json_object_foreach((json_t *)(uintptr_t)value, key, member)
-        {
-            yaml_out_text(y, key);
-            write_json(y, member);
-        }
-        yaml_out_map_end(y);
-    } else if (json_is_array(value)) {
-        yaml_out_list(y, YAML_OUT_FLOW);
-        json_array_foreach(value, i, member)
-        {
-            write_json(y, member);
-        }
-        yaml_out_list_end(y);
-    } else {
-        yaml_out_text(
-            y,
-            json_is_true(value)    ? "yes"
-            : json_is_false(value) ? "no"
-                                   : json_string_value(value));
-    }
-}
-
 /* Writes @list in the order of the file, and leaves it as it was. */
 static void write_reservations(struct yaml_out *y, struct plan_reservation *list)
 {
@@ -232,7 +201,7 @@ static void write_reservations(struct yaml_out *y, struct plan_reservation *list
     for (const struct plan_reservation *r = list; r != NULL; r = r->next) {
         json_t *json = plan_reservation_json(r);
 
-        write_json(y, json);
+        as_yaml_write(y, json);
         json_decref(json);
     }
     yaml_out_list_end(y);

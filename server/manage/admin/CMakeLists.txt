@@ -172,20 +172,14 @@ add_library(admin STATIC
   notifier/saved.c
   reservations/blocks.c
   reservations/change_calls.c
+  reservations/change_command.c
   reservations/change_set.c
   reservations/class_unblock.c
   reservations/make_static.c
-  reservations/reservation_compare.c
   reservations/reservation_export.c
   reservations/reservation_import.c
-  reservations/reservation_import_change.c
   reservations/reservation_import_csv.c
-  reservations/reservation_import_rows.c
   reservations/reservation_import_task.c
-  reservations/reservation_moves.c
-  reservations/reservation_seen.c
-  reservations/reservation_stored.c
-  reservations/reservation_task.c
   reservations/reservation_walk.c
   reservations/reservation_yaml.c
   reservations/reservations.c
@@ -241,4 +235,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base history_query io path_values
-  PRIVATE flags api_formats backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats as_yaml backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

@@ -8,3 +8,7 @@ target_link_libraries(json PUBLIC bounded store base PRIVATE flags PkgConfig::JA
 # Parses JSON from outside, within a budget of memory.
 add_library(bounded STATIC bounded.c)
 target_link_libraries(bounded PUBLIC base PkgConfig::JANSSON PRIVATE flags)
+
+# Writes JSON as YAML.
+add_library(as_yaml STATIC as_yaml.c)
+target_link_libraries(as_yaml PUBLIC config PkgConfig::JANSSON PRIVATE flags)

@@ -6,11 +6,22 @@
 #include "server/manage/admin/kea/commands.h"
 #include "server/manage/admin/kea/host_scan.h"
 #include "server/manage/admin/kea/subnets.h"
+#include "server/manage/admin/reservations/change_set.h"
 #include "server/manage/admin/reservations/reservation_json.h"
-#include "server/manage/admin/reservations/reservation_task.h"
 #include "server/services/json/member.h"
 
-/* reservation-add, reservation-update and reservation-del, of Kea's hook host_cmds. */
+/*
+ * reservation-add, reservation-update and reservation-del, of Kea's hook host_cmds.
+ *
+ * Kea has a host for each family, so its clients do not expect a command to reach the other one.
+ */
+
+/* The change of one command. */
+struct host_change {
+    struct arena arena;
+    struct single_reservation value;
+    struct reservation_change change;
+};
 
 /* clang-format off */
 static const struct kea_member of_wrapper[] = {
@@ -114,22 +125,17 @@ static const json_t *find_host(struct kea_call *c)
     return check_host(c, host) ? host : NULL;
 }
 
-static bool parse(struct kea_call *c, const json_t *fields, struct call *call)
+static bool parse(struct kea_call *c, const json_t *fields, struct host_change *h)
 {
     struct config_problems *problems = calloc(1, sizeof *problems);
-    struct reservation_input *input = call->input;
-    struct single_reservation r = { .subnet = { .length = 0 } };
-    bool is_good =
-        problems != NULL && reservation_from_json(fields, &call->arena, problems, &r) == 0;
+    const bool is_good =
+        problems != NULL && reservation_from_json(fields, &h->arena, problems, &h->value) == 0;
 
     if (!is_good && problems != NULL && problems->n > 0) {
         (void)kea_say(c, KEA_ERROR, "%s", problems->list[0].text);
     }
     free(problems);
-    input->value = r.value;
-    input->is_ipv6_alone = r.is_ipv6_alone;
-    input->subnet_id = r.subnet.network.value;
-    call->note = r.note;
+    h->change.value = &h->value;
     return is_good;
 }
 
@@ -206,8 +212,8 @@ static bool place(struct kea_call *c, json_t *fields, const struct kea_subnet *s
     return true;
 }
 
-/* Returns a call that puts the host of the arguments, and its subnet; or NULL. */
-static struct call *read_put(struct kea_call *c, struct kea_subnet *ret_subnet)
+/* Reads the host of the arguments into @h, and finds its subnet. */
+static bool read_host(struct kea_call *c, struct host_change *h, struct kea_subnet *ret_subnet)
 {
     const json_t *host = find_host(c);
     const uint32_t id = (uint32_t)member_number(host, "subnet-id");
@@ -215,53 +221,107 @@ static struct call *read_put(struct kea_call *c, struct kea_subnet *ret_subnet)
 
     *ret_subnet = (struct kea_subnet){ .id = 0 };
     if (host == NULL || (id != 0 && !kea_subnets_find(c, id, ret_subnet))) {
-        return NULL;
+        return false;
     }
 
     json_t *fields = kea_api_read_host(host, kea_is_ipv6(c), error);
 
     if (fields == NULL) {
-        (void)kea_say(c, KEA_ERROR, "the reservation cannot be kept as it is: %s", error);
-        return NULL;
+        return kea_say(c, KEA_ERROR, "the reservation cannot be kept as it is: %s", error);
     }
 
-    struct call *call = reservation_call_new(c->request, &reservation_put_task);
-    struct reservation_input *input = call == NULL ? NULL : call->input;
-    bool is_good =
-        call != NULL && place(c, fields, ret_subnet) && parse(c, fields, call) &&
-        check_subnet(c, &input->value, ret_subnet) &&
-        (!ret_subnet->is_named || follow_prefix(&call->arena, &input->value, ret_subnet));
+    const bool is_good =
+        place(c, fields, ret_subnet) && parse(c, fields, h) &&
+        check_subnet(c, &h->value.value, ret_subnet) &&
+        (!ret_subnet->is_named || follow_prefix(&h->arena, &h->value.value, ret_subnet));
 
     json_decref(fields);
-    return is_good ? call : call_free(call);
+    return is_good;
 }
 
-static void propose(struct kea_call *c, struct call *call_take, const char *success)
+static void propose(struct kea_call *c, struct host_change *h, const char *success)
 {
-    json_t *done = kea_change(c, call_take);
-    const char *note = member_text(done, "note");
+    struct change_set set = { .changes = &h->change, .n = 1, .arena = &h->arena };
+    struct http_answer answer = { .body = NULL };
+    json_t *done = change_set_run_whole(c->request, &answer, &set);
+    const char *note = h->value.note != NULL ? h->value.note : member_text(done, "note");
 
-    if (done != NULL) {
+    if (done == NULL) {
+        (void)kea_fail_like(c, &answer);
+    } else {
         (void)kea_say(c, KEA_DONE, "%s%s%s", success, note[0] == '\0' ? "" : " Warning: ", note);
     }
     json_decref(done);
 }
 
-void kea_reservation_add(struct kea_call *c)
-{
-    struct kea_subnet subnet;
-    struct call *call = read_put(c, &subnet);
+/* --- the families of a reservation --- */
 
-    if (call != NULL) {
-        ((struct reservation_input *)call->input)->name.id = reservation_new_id();
-        propose(c, call, "Host added.");
+/* A global reservation holds in both families. It counts as a host of IPv6 if it has a DUID, and
+ * else of IPv4, unless it was added for the other family, and has this tag for that. */
+static struct bytes tag_of(bool is_ipv6)
+{
+    return bytes_of_text(is_ipv6 ? "kea-ipv6" : "kea-ipv4");
+}
+
+static bool has_tag(const struct reservation *r, struct bytes wanted)
+{
+    struct bytes rest = r->tags, tag;
+    bool has = false;
+
+    while (!has && reservation_next_class(&rest, &tag)) {
+        has = bytes_equal(tag, wanted);
+    }
+    return has;
+}
+
+static bool is_of_family(const struct reservation *r, bool is_ipv6)
+{
+    if (!r->is_global) {
+        return is_ipv6 ? reservation_has_ipv6(r) : r->network.n == 0;
+    }
+
+    const bool has_boot =
+        r->boot.file.n + r->boot.server_name.n > 0 || !ip4_is_any(r->boot.next_server);
+
+    if (has_tag(r, tag_of(is_ipv6)) ||
+        (is_ipv6 ? r->options6.n > 0 : r->options.n > 0 || has_boot)) {
+        return true;
+    }
+    return kea_api_is_of_family(r, is_ipv6) && !has_tag(r, tag_of(!is_ipv6)) &&
+           (!kea_api_is_of_family(r, !is_ipv6) ||
+            (is_ipv6 ? r->duid.n > 0 : r->duid.n == 0 || r->hw_address.n > 0));
+}
+
+static bool is_shared(const struct kea_call *c, const struct reservation *r)
+{
+    return is_of_family(r, !kea_is_ipv6(c));
+}
+
+static bool refuse_shared(struct kea_call *c, const char *advice, uint64_t id)
+{
+    return kea_say(
+        c,
+        KEA_ERROR,
+        "this reservation is for both IPv4 and IPv6; %s %016llx`",
+        advice,
+        (unsigned long long)id);
+}
+
+static void add(struct kea_call *c, struct host_change *h)
+{
+    struct reservation *r = &h->value.value;
+    struct kea_subnet subnet;
+
+    if (read_host(c, h, &subnet)) {
+        r->tags = r->is_global && is_shared(c, r) ? tag_of(kea_is_ipv6(c)) : r->tags;
+        propose(c, h, "Host added.");
     }
 }
 
 /* --- changing a stored host --- */
 
 struct stored {
-    struct call *call; /* its arena gets the reservation */
+    struct arena *arena; /* gets the reservation */
     unsigned n_found;
     struct kea_host host;
 };
@@ -269,26 +329,25 @@ struct stored {
 static void keep(const struct kea_host *h, void *data)
 {
     struct stored *s = data;
-    struct arena *arena = &s->call->arena;
 
     s->host = (struct kea_host){ .id = h->id, .version = h->version, .row_subnet = h->row_subnet };
-    s->n_found += reservation_decode(arena_copy(arena, h->encoded), arena, &s->host.value) == 0;
+    s->n_found +=
+        reservation_decode(arena_copy(s->arena, h->encoded), s->arena, &s->host.value) == 0;
 }
 
-/* Finds the host of @q, and makes @call change it only if it is still the same. Kea's form shows
- * one identifier, which reservations may share: the ports of two switches can have one name. */
+/* Finds the host of @q, and makes @h change it only if it is still the same. Kea's form shows one
+ * identifier, which reservations may share: the ports of two switches can have one name. */
 static bool find_stored(
-    struct kea_call *c, struct kea_host_query *q, struct call *call, struct kea_host *ret)
+    struct kea_call *c, struct kea_host_query *q, struct host_change *h, struct kea_host *ret)
 {
-    struct reservation_input *input = call->input;
-    struct stored s = { .call = call };
+    struct stored s = { .arena = &h->arena };
 
-    if (!kea_hosts_scan(c, q, 2, keep, &s) || call->arena.is_exhausted) {
+    if (!kea_hosts_scan(c, q, 2, keep, &s) || h->arena.is_exhausted) {
         return false;
     }
     *ret = s.host;
-    input->name.id = s.host.id;
-    input->expected_version = s.host.version;
+    h->change.name.id = s.host.id;
+    h->change.version = s.host.version;
     if (s.n_found == 0) {
         return kea_say(c, KEA_EMPTY, "Host not found.");
     }
@@ -329,22 +388,30 @@ static struct kea_host_query query_of(const struct reservation *r, uint32_t subn
 }
 
 /* Replaces what Kea's form shows. The rest stays: further identifiers, the tags, and the other
- * address family. */
-static void merge(struct reservation_input *input, const struct kea_host *old, bool is_ipv6)
+ * address family, with the name and the classes that it shares. */
+static bool merge(struct kea_call *c, struct single_reservation *value, const struct kea_host *old)
 {
-    const struct reservation *fresh = &input->value;
+    const struct reservation *fresh = &value->value;
     struct reservation r = old->value;
 
-    r.hostname = fresh->hostname;
-    r.classes = fresh->classes;
-    r.comment = fresh->comment;
-    if (is_ipv6) {
+    if (!is_shared(c, &r)) {
+        r.hostname = fresh->hostname;
+        r.classes = fresh->classes;
+        r.comment = fresh->comment;
+    } else if (
+        (fresh->hostname.n > 0 && !bytes_equal(fresh->hostname, r.hostname)) ||
+        (fresh->classes.n > 0 && !bytes_equal(fresh->classes, r.classes))) {
+        return refuse_shared(
+            c, "change its name or classes with `leasehold reservation set", old->id);
+    }
+    r.comment = fresh->comment.n > 0 ? fresh->comment : r.comment;
+    if (kea_is_ipv6(c)) {
         r.addresses6 = fresh->addresses6;
         r.n_addresses6 = fresh->n_addresses6;
         r.prefixes = fresh->prefixes;
         r.n_prefixes = fresh->n_prefixes;
         r.options6 = fresh->options6;
-        input->subnet_id = old->row_subnet;
+        value->subnet.network = ip4_of(old->row_subnet);
         /* Without an IPv6 part, the DHCPv4 client would have to send the DUID as well. */
         if (r.hw_address.n > 0 && !reservation_has_ipv6(&r) && !r.is_global) {
             r.duid = bytes_of(NULL, 0);
@@ -354,61 +421,64 @@ static void merge(struct reservation_input *input, const struct kea_host *old, b
         r.boot = fresh->boot;
         r.options = fresh->options;
     }
-    input->value = r;
-    input->is_ipv6_alone = r.network.n > 0;
+    value->value = r;
+    value->is_ipv6_alone = r.network.n > 0;
+    return true;
+}
+
+static void update(struct kea_call *c, struct host_change *h)
+{
+    struct kea_subnet subnet;
+    struct kea_host old;
+
+    if (!read_host(c, h, &subnet)) {
+        return;
+    }
+
+    struct kea_host_query q = query_of(&h->value.value, subnet.id);
+
+    if (find_stored(c, &q, h, &old) && merge(c, &h->value, &old)) {
+        propose(c, h, "Host updated.");
+    } else if (c->result == KEA_EMPTY) {
+        (void)kea_say(c, KEA_ERROR, "Host not updated (not found).");
+    }
+}
+
+static void remove_host(struct kea_call *c, struct host_change *h)
+{
+    struct kea_host_query q;
+    struct kea_host old;
+
+    if (!kea_host_query_read(c, &q) || !find_stored(c, &q, h, &old)) {
+        return;
+    }
+    if (is_shared(c, &old.value)) {
+        (void)refuse_shared(c, "remove it with `leasehold reservation remove", old.id);
+    } else {
+        propose(c, h, "Host deleted.");
+    }
+}
+
+static void run(struct kea_call *c, void (*command)(struct kea_call *c, struct host_change *h))
+{
+    struct host_change h = { .change.value = NULL };
+
+    arena_init(&h.arena);
+    command(c, &h);
+    arena_deinit(&h.arena);
+}
+
+void kea_reservation_add(struct kea_call *c)
+{
+    run(c, add);
 }
 
 void kea_reservation_update(struct kea_call *c)
 {
-    struct kea_subnet subnet;
-    struct call *call = read_put(c, &subnet);
-    struct kea_host old;
-
-    if (call == NULL) {
-        return;
-    }
-
-    struct reservation_input *input = call->input;
-    struct kea_host_query q = query_of(&input->value, subnet.id);
-
-    if (find_stored(c, &q, call, &old)) {
-        merge(input, &old, kea_is_ipv6(c));
-        propose(c, call, "Host updated.");
-        return;
-    }
-    if (c->result == KEA_EMPTY) {
-        (void)kea_say(c, KEA_ERROR, "Host not updated (not found).");
-    }
-    (void)call_free(call);
-}
-
-/* Kea has a host for each family, so its clients do not expect the other one to go too. */
-static bool check_one_family(struct kea_call *c, const struct kea_host *h)
-{
-    const struct reservation *r = &h->value;
-    const bool has_ipv4 = !r->is_global ||
-                          r->options.n + r->boot.file.n + r->boot.server_name.n > 0 ||
-                          !ip4_is_any(r->boot.next_server);
-
-    return r->network.n > 0 || (kea_is_ipv6(c) ? !has_ipv4 : !reservation_has_ipv6(r)) ||
-           kea_say(
-               c,
-               KEA_ERROR,
-               "this reservation is for both IPv4 and IPv6; remove it with `leasehold reservation "
-               "remove %016llx`",
-               (unsigned long long)h->id);
+    run(c, update);
 }
 
 void kea_reservation_del(struct kea_call *c)
 {
-    struct call *call = reservation_call_new(c->request, &reservation_delete_task);
-    struct kea_host_query q;
-    struct kea_host old;
-
-    if (call != NULL && kea_host_query_read(c, &q) && find_stored(c, &q, call, &old) &&
-        check_one_family(c, &old)) {
-        propose(c, call, "Host deleted.");
-    } else {
-        (void)call_free(call);
-    }
+    run(c, remove_host);
 }

@@ -309,7 +309,7 @@ static struct reservation_change *changes_of(const struct renumbering *r, struct
         const struct placed_reservation p = reservation_place(r->target, &r->rows[i]);
 
         values[i] = reservation_single(&p);
-        changes[i] = (struct reservation_change){ .id = r->rows[i].id,
+        changes[i] = (struct reservation_change){ .name.id = r->rows[i].id,
                                                   .version = r->rows[i].version,
                                                   .value = &values[i] };
     }
@@ -340,7 +340,7 @@ static json_t *run(
 
         if (c->outcome != OUTCOME_DONE) {
             (void)snprintf(detail, sizeof detail, "a reservation cannot move along: %s", c->detail);
-            http_problem(answer, MHD_HTTP_CONFLICT, detail, change_obstacle_json(c->id));
+            http_problem(answer, MHD_HTTP_CONFLICT, detail, change_obstacle_json(c->name.id));
             json_decref(result);
             result = NULL;
         }

@@ -1,67 +1,95 @@
 #include "server/manage/admin/reservations/change_calls.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "proto/level.h"
+#include "server/config/settings_notes.h"
+#include "server/dhcp/exchange/holds.h"
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
-#include "server/manage/admin/common/feature_level.h"
-#include "server/manage/admin/reservations/reservation_task.h"
-
-/* Returns @call_take if it has succeeded. */
-static struct call *finish(
-    const struct http_request *request, struct http_answer *answer, struct call *call_take)
-{
-    if (call_take == NULL || call_take->arena.is_exhausted) {
-        return call_free(call_take);
-    }
-
-    struct call *call = handler_call(request, call_take, CALL_WAIT_MS, answer);
-
-    if (call == NULL || (call->result.outcome == OUTCOME_DONE && !call->arena.is_exhausted)) {
-        return call;
-    }
-    if (!call->arena.is_exhausted) {
-        handler_answer_refusal(answer, call);
-    }
-    return call_free(call);
-}
-
-static struct call *call_of_drafts(const struct call_task *task, const struct drafts *drafts)
-{
-    struct call *call = call_new(CALL_READ);
-    struct drafts *copy = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *copy);
-    struct draft *at = copy == NULL ? NULL : arena_array(&call->arena, drafts->n + 1, sizeof *at);
-
-    if (at == NULL) {
-        return call_free(call);
-    }
-    for (unsigned i = 0; i < drafts->n; i++) {
-        at[i] = drafts->at[i];
-        at[i].change.value = at[i].tried.encoded.n > 0 ? at[i].tried : at[i].change.value;
-        at[i].change.value.encoded = arena_copy(&call->arena, at[i].change.value.encoded);
-    }
-    *copy = (struct drafts){ .at = at, .n = drafts->n };
-    call->task = task;
-    call->input = copy;
-    return call;
-}
+#include "storage/settings/reservation_batch.h"
+#include "storage/store6.h"
 
 /* --- the lookup --- */
 
-static void add_network(struct arena *arena, const struct network_map *map, struct draft *d)
+/* Returns whether @r gives an IPv4 address to a new MAC address while a node that is unreachable
+ * may give it to another. */
+static bool waits_for_node(const struct admin_sources *sources, const struct reservation *r)
 {
+    const struct reservation *old =
+        network_map_reservation_of_address(store_map(sources->store), r->address);
+    const struct network *network = NULL;
+    struct serving_view view;
+    struct lease row;
+
+    if (network_map_subnet_of(store_map(sources->store), r->address, &network) == NULL ||
+        !lease_table_find(store_leases(sources->store), r->address, &row) ||
+        !lease_is_held(&row, replica_cluster_time(sources->replica)) || r->hw_address.n == 0 ||
+        bytes_equal(r->hw_address, row.hw_address) ||
+        (old != NULL && bytes_equal(r->hw_address, old->hw_address))) {
+        return false;
+    }
+    replica_serving(sources->replica, network->name, &view);
+    return exchanges_hold_waits(sources->exchanges, &view, &row.period);
+}
+
+static const char *note_of(
+    const struct admin_sources *sources, const struct reservation *r, uint32_t subnet_id)
+{
+    const struct network *network = NULL;
+    const struct ip4 address = ip4_is_any(r->address) ? ip4_of(subnet_id) : r->address;
+
+    if (network_map_subnet_of(store_map(sources->store), address, &network) != NULL &&
+        settings_note_is_unmatched(network, r)) {
+        return settings_note_unmatched;
+    }
+    return waits_for_node(sources, r)
+               ? "the host does not get this address yet, because an unreachable node may give it "
+                 "to another client; see `leasehold status`"
+               : NULL;
+}
+
+static void complete(struct call *call, const struct admin_sources *sources, struct draft *d)
+{
+    struct drafts *drafts = call->input;
+    struct arena *arena = &call->arena;
     struct reservation value;
 
     if (reservation_decode(d->change.value.encoded, arena, &value) != 0) {
         arena->is_exhausted = true;
         return;
     }
-    d->detail = reservation_find_network(&value, map, arena);
-    d->outcome = d->detail == NULL ? OUTCOME_DONE : OUTCOME_INVALID;
-    if (reservation_encode(&value, arena, &d->change.value.encoded) != 0) {
-        arena->is_exhausted = true;
+    drafts->note = drafts->n == 1 ? note_of(sources, &value, d->change.value.subnet_id) : NULL;
+    if (d->needs_network) {
+        const char *why = reservation_find_network(&value, store_map(sources->store), arena);
+
+        if (why != NULL) {
+            draft_refuse(d, OUTCOME_INVALID, why);
+        }
+        arena->is_exhausted |= reservation_encode(&value, arena, &d->change.value.encoded) != 0;
+    }
+}
+
+static void find(const struct store *store, struct drafts *drafts, struct draft *d)
+{
+    const struct placed_reservation p = reservation_find(store_map(store), &d->asked.name);
+    struct changed_reservation *c = &d->change;
+
+    c->id = p.value != NULL ? reservation_view_id(&p) : c->id;
+    if (c->id == 0) {
+        draft_refuse(
+            d,
+            OUTCOME_UNKNOWN,
+            c->value.encoded.n > 0 ? "no reservation has this address"
+                                   : "there is no such reservation");
+    } else if (p.row == NULL) {
+        d->is_new = d->asked.may_add;
+    } else {
+        c->expected_version = p.row->version;
+        d->is_skipped |=
+            bytes_equal(p.row->encoded, c->value.encoded) && p.row->subnet_id == c->value.subnet_id;
+        drafts->last_put.index = p.row->version;
+        drafts->last_put.at = wall_of(store_wall(store), p.row->put_at);
     }
 }
 
@@ -72,16 +100,11 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     struct drafts *drafts = call->input;
 
     for (struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
-        const struct operator_reservation *row =
-            reservation_table_find(operator_reservations(map), d->change.id);
-
-        if (d->needs_network) {
-            add_network(&call->arena, map, d);
+        if (d->change.value.encoded.n > 0 && (d->needs_network || drafts->n == 1)) {
+            complete(call, sources, d);
         }
-        if (row != NULL) {
-            d->change.expected_version = row->version;
-            d->is_skipped = bytes_equal(row->encoded, d->change.value.encoded) &&
-                            row->subnet_id == d->change.value.subnet_id;
+        if (!d->is_new) {
+            find(sources->store, drafts, d);
         }
     }
     drafts->level = store_level(sources->store);
@@ -93,93 +116,167 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     return false;
 }
 
-struct call *change_call_look_up(
-    const struct http_request *request, struct http_answer *answer, const struct drafts *drafts)
-{
-    static const struct call_task task = { look_up, NULL };
-
-    return finish(request, answer, call_of_drafts(&task, drafts));
-}
+const struct call_task change_look_up_task = { look_up, NULL };
 
 /* --- the trial --- */
 
+/* A change takes out its former row, and puts in one for each MAC address, because a row has only
+ * one. These get ids by their places, so that a rival in the same set is found at once. */
 struct trial {
     struct call *call;
-    const struct admin_sources *sources;
+    const struct store *store;
     struct operator_reservation *rows;
-    unsigned *origins; /* the index of the draft of each row */
+    struct draft **drafts; /* of each row */
     unsigned n;
+    uint64_t first_id;
 };
+
+static bool is_of_other_mac(const struct reservation *r, unsigned n, const struct lease *l)
+{
+    while (n > 0 && !bytes_equal(bytes_slice(r->other_macs[n - 1], 1, SIZE_MAX), l->hw_address)) {
+        n--;
+    }
+    return n > 0;
+}
+
+static const char *explain_rival(
+    struct arena *arena, const struct draft *rival, const struct reservation_verdict *v)
+{
+    char who[32] = "this request";
+    char address[IP4_TEXT_MAX];
+
+    if (rival->asked.line > 0) {
+        (void)snprintf(who, sizeof who, "line %u", rival->asked.line);
+    }
+    if (v->fault == RESERVATION_ADDRESS_RESERVED) {
+        return bulk_sentence(arena, "%s reserves the same address already", who);
+    }
+    return bulk_sentence(
+        arena,
+        "%s reserves %s for the same client",
+        who,
+        ip4_is_any(v->other->address) ? "something else" : ip4_format(v->other->address, address));
+}
 
 static void take_verdict(void *data, unsigned row, const struct reservation_verdict *verdict)
 {
     const struct trial *t = data;
-    const struct store *store = t->sources->store;
     struct call *call = t->call;
 
     if (row == t->n) { /* the table has only the untouched rows now */
         call->result.outcome = OUTCOME_CONFLICT;
         call->obstacle = change_explain_conflict(
-            call->map, operator_reservations(store_map(store)), call->detail);
+            call->map, operator_reservations(store_map(t->store)), call->detail);
         return;
     }
 
-    struct draft *d = &((struct drafts *)call->input)->at[t->origins[row]];
+    struct draft *d = t->drafts[row];
+    const enum outcome outcome = reservation_outcome(verdict->fault);
+    const uint64_t rival = verdict->other_id - t->first_id;
     struct reservation_verdict shown = *verdict;
     char detail[CALL_DETAIL_MAX];
 
-    shown.lease.held_until = wall_of(store_wall(store), shown.lease.held_until);
-    d->obstacle = change_explain_verdict(&t->rows[row], &shown, detail);
-    d->detail = bulk_sentence(&call->arena, "%s", detail);
-    d->fault = verdict->fault;
-    d->outcome = reservation_outcome(verdict->fault);
+    if (outcome == OUTCOME_DONE || d->is_skipped ||
+        (verdict->fault == RESERVATION_ADDRESS_LEASED &&
+         is_of_other_mac(&t->rows[row].value, d->n_other_macs, &verdict->lease))) {
+        return;
+    }
+    if (verdict->fault != RESERVATION_ADDRESS_LEASED && outcome == OUTCOME_CONFLICT &&
+        rival < t->n) {
+        draft_refuse(d, outcome, explain_rival(&call->arena, t->drafts[rival], verdict));
+        return;
+    }
+    shown.lease.held_until = wall_of(store_wall(t->store), shown.lease.held_until);
+    d->asked.obstacle = change_explain_verdict(&t->rows[row], &shown, detail);
+    draft_refuse(d, outcome, bulk_sentence(&call->arena, "%s", detail));
 }
 
-static void add_row(struct trial *t, const struct changed_reservation *change, unsigned origin)
+static struct operator_reservation *add_row(struct trial *t, struct draft *d)
 {
-    struct operator_reservation *row = &t->rows[t->n];
+    t->drafts[t->n] = d;
+    t->rows[t->n].id = t->first_id + t->n;
+    return &t->rows[t->n++];
+}
+
+/* The rows of the further MAC addresses only claim their clients. */
+static void add_other_macs(struct trial *t, struct draft *d, struct operator_reservation *first)
+{
+    const struct network_map *map = t->call->map != NULL ? t->call->map : store_map(t->store);
+    const struct subnet *subnet = operator_reservation_subnet(map, first);
+    const struct reservation *r = &first->value;
     struct arena *arena = &t->call->arena;
 
-    *row = (struct operator_reservation){ .id = change->id,
-                                          .version = change->expected_version,
-                                          .subnet_id = change->value.subnet_id,
-                                          .encoded = change->value.encoded };
-    t->origins[t->n++] = origin;
-    if (row->encoded.n > 0 && reservation_decode(row->encoded, arena, &row->value) != 0) {
-        arena->is_exhausted = true;
-    }
-    /* A row has one MAC address. The parser of the settings checks the others. */
-    if (change->is_in_settings && row->value.n_other_macs > 0) {
-        row->value.n_other_macs = 0;
+    first->value.n_other_macs = 0;
+    arena->is_exhausted |= reservation_encode(r, arena, &first->encoded) != 0;
+    for (unsigned i = 0; i < d->n_other_macs; i++) {
+        struct operator_reservation *row = add_row(t, d);
+
+        row->subnet_id = subnet == NULL ? 0 : subnet->prefix.network.value;
+        row->value = (struct reservation){
+            .hw_type = r->hw_type,
+            .hw_address = bytes_slice(r->other_macs[i], 1, SIZE_MAX), /* after its hardware type */
+            .client_id = r->client_id,
+            .circuit_id = r->circuit_id,
+            .remote_id = r->remote_id,
+            .network = r->network,
+            .is_global = r->is_global,
+        };
         arena->is_exhausted |= reservation_encode(&row->value, arena, &row->encoded) != 0;
+    }
+}
+
+static void add_rows(struct trial *t, struct draft *d, const struct lease6_context *context)
+{
+    const struct added_reservation value = d->tried.encoded.n > 0 ? d->tried : d->change.value;
+    const unsigned level = store_level(t->store);
+
+    if (d->change.expected_version != 0) {
+        *add_row(t, d) = (struct operator_reservation){ .id = d->change.id,
+                                                        .version = d->change.expected_version };
+    }
+    if (value.encoded.n == 0) {
+        return;
+    }
+
+    struct operator_reservation *row = add_row(t, d);
+
+    row->subnet_id = value.subnet_id;
+    row->encoded = value.encoded;
+    if (reservation_decode(row->encoded, &t->call->arena, &row->value) != 0) {
+        t->call->arena.is_exhausted = true;
+    } else if (d->n_other_macs > 0) {
+        add_other_macs(t, d, row);
+    } else if (level < LEVEL_OF_CHANGE_SETS && d->change.expected_version != 0) {
+        /* The older command also minds a stranger on an address that stays with its client. */
+        const struct reservation_verdict v =
+            reservation_check_leases(context, store_leases(t->store), row, level);
+
+        take_verdict(t, t->n - 1, &v);
     }
 }
 
 static bool try_all(struct call *call, const struct admin_sources *sources)
 {
     const struct drafts *drafts = call->input;
-    struct trial t = { .call = call,
-                       .sources = sources,
-                       .rows = arena_array(&call->arena, drafts->n + 1, sizeof *t.rows),
-                       .origins = arena_array(&call->arena, drafts->n + 1, sizeof *t.origins) };
-    bool changes_rows = false;
+    const struct instant now = replica_cluster_time(sources->replica);
+    const struct lease6_context context = store6_context(sources->store, now);
+    struct trial t = { .call = call, .store = sources->store, .first_id = reservation_new_id() };
+    size_t n = 1;
 
-    call->has_majority = replica_has_majority(sources->replica);
+    for (const struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
+        n += 1u + (d->change.expected_version != 0) + d->n_other_macs;
+    }
+    t.rows = arena_array(&call->arena, n, sizeof *t.rows);
+    t.drafts = (struct draft **)arena_array(&call->arena, n, sizeof *t.drafts);
     for (unsigned i = 0; i < drafts->n && !call->arena.is_exhausted; i++) {
-        const struct changed_reservation *change = &drafts->at[i].change;
-
-        if (!drafts->at[i].is_skipped && (!change->is_in_settings || change->value.encoded.n > 0)) {
-            add_row(&t, change, i);
-            changes_rows = changes_rows || !change->is_in_settings;
+        if (!drafts->at[i].is_skipped) {
+            add_rows(&t, &drafts->at[i], &context);
         }
     }
-    if (changes_rows && !store_has(sources->store, FEATURE_CHANGE_SETS)) {
-        call->result.outcome = OUTCOME_UNSUPPORTED;
-        feature_level_explain(call, sources, LEVEL_OF_CHANGE_SETS);
-    } else if (!call->arena.is_exhausted) {
+    call->has_majority = replica_has_majority(sources->replica);
+    if (!call->arena.is_exhausted) {
         const struct reservation_batch batch = { t.rows, t.n, take_verdict, &t, call->map };
-        const int r =
-            store_try_reservations(sources->store, &batch, replica_cluster_time(sources->replica));
+        const int r = store_try_reservations(sources->store, &batch, now);
 
         call->arena.is_exhausted |= r < 0;
         call->result.outcome = r > 0 ? OUTCOME_STALE : call->result.outcome;
@@ -187,73 +284,4 @@ static bool try_all(struct call *call, const struct admin_sources *sources)
     return false;
 }
 
-struct call *change_call_try(
-    const struct http_request *request,
-    struct http_answer *answer,
-    const struct drafts *drafts,
-    struct network_map *settings_take)
-{
-    static const struct call_task task = { try_all, NULL };
-    struct call *call = call_of_drafts(&task, drafts);
-
-    if (call == NULL) {
-        (void)network_map_free(settings_take);
-        return NULL;
-    }
-    call->map = settings_take;
-    return finish(request, answer, call);
-}
-
-/* --- the proposal --- */
-
-static bool check_version(struct call *call, const struct admin_sources *sources)
-{
-    const uint64_t *version = call->input;
-
-    call->result.outcome = OUTCOME_STALE;
-    return *version == 0 || *version == network_map_version(store_map(sources->store));
-}
-
-/* The trial has accepted the changes a moment ago. */
-static void explain(struct call *call, const struct admin_sources *sources)
-{
-    (void)sources;
-    if (call->result.outcome == OUTCOME_CONFLICT || call->result.outcome == OUTCOME_INVALID) {
-        (void)reservation_refuse(
-            call, call->result.outcome, "the state has changed meanwhile; try again");
-    }
-}
-
-struct call *change_call_propose(
-    const struct http_request *request,
-    struct http_answer *answer,
-    const struct command *command,
-    uint64_t settings_version)
-{
-    static const struct call_task task = { check_version, explain };
-    struct call *call = call_new(CALL_PROPOSE);
-    uint64_t *version = call == NULL ? NULL : arena_alloc(&call->arena, sizeof *version);
-
-    if (version == NULL) {
-        return call_free(call);
-    }
-    *version = settings_version;
-    call->task = &task;
-    call->input = version;
-    call->command = *command;
-    call->import_file = arena_copy(&call->arena, command->import_file);
-    call->command.import_file = bytes_of(NULL, 0); /* it is added with the author */
-    if (command->kind == COMMAND_PUT_SETTINGS) {
-        struct put_settings_command *c = &call->command.put_settings;
-        struct bytes *const parts[] = { &c->document, &c->source, &c->packed,
-                                        &c->comment,  &c->author, &c->changes };
-
-        for (unsigned i = 0; i < ARRAY_LENGTH(parts); i++) {
-            *parts[i] = arena_copy(&call->arena, *parts[i]);
-        }
-    } else {
-        call->command.put_reservations.changes =
-            arena_copy(&call->arena, command->put_reservations.changes);
-    }
-    return finish(request, answer, call);
-}
+const struct call_task change_trial_task = { try_all, NULL };

@@ -1,29 +1,22 @@
 #ifndef SERVER_ADMIN_RESERVATIONS_CHANGE_CALLS_H
 #define SERVER_ADMIN_RESERVATIONS_CHANGE_CALLS_H
 
-#include "proto/reservation_changes.h"
-#include "server/manage/admin/common/handler.h"
-#include "storage/settings/reservation_batch.h"
+#include "server/manage/admin/reservations/change_set.h"
 
-/*
- * What a change set needs of the loop thread: to look up its rows, to try it, and to propose it.
- * Private to change_set.c.
- *
- * Each function copies its input, and returns the finished call, or NULL with @answer filled in.
- */
+/* What a change set needs of the loop thread: to look up its rows, to try it, and to propose it.
+ * Private to change_set.c. */
 
 /* One change, in each of these steps. */
 struct draft {
-    /* The lookup sets `expected_version` to that of the row `id`, if there is one. */
+    struct reservation_change asked; /* a copy, with the results; `value` is for the HTTP thread */
+    unsigned origin;                 /* its index in the set */
+    /* `id` and `expected_version` are those of the row that it replaces, if there is one. */
     struct changed_reservation change;
     struct added_reservation tried; /* for the settings: the value as they will have it */
+    unsigned n_other_macs;
     bool needs_network; /* the value is for IPv6 only, and names none; the lookup adds it */
-    bool is_skipped;    /* it is refused, or changes nothing; the lookup may find that */
-
-    enum outcome outcome;
-    const char *detail;
-    enum reservation_fault fault;
-    uint64_t obstacle;
+    bool is_new;
+    bool is_skipped; /* it is refused, or changes nothing */
 };
 
 struct drafts {
@@ -33,25 +26,32 @@ struct drafts {
     unsigned level;
     uint64_t settings_version;
     struct prefix_table prefixes;
+    const char *note;       /* a warning about the only change, or NULL */
+    struct result last_put; /* of a row that has its new value already */
 };
 
-/* The results of these two are the struct drafts in call->input. */
-struct call *change_call_look_up(
-    const struct http_request *request, struct http_answer *answer, const struct drafts *drafts);
+static inline void draft_refuse(struct draft *d, enum outcome outcome, const char *why)
+{
+    d->asked.outcome = outcome;
+    d->asked.detail = why;
+    d->is_skipped = true;
+}
 
-/* Tries each change as one of a row, under @settings_take unless that is NULL. */
-struct call *change_call_try(
-    const struct http_request *request,
-    struct http_answer *answer,
-    const struct drafts *drafts,
-    struct network_map *settings_take);
+/* Both complete the struct drafts in call->input. The trial is under the settings call->map, unless
+ * that is NULL. */
+extern const struct call_task change_look_up_task;
+extern const struct call_task change_trial_task;
 
-/* Proposes the PutSettings or PutReservations @command, if the settings still have
- * @settings_version or that is 0. */
-struct call *change_call_propose(
-    const struct http_request *request,
-    struct http_answer *answer,
-    const struct command *command,
-    uint64_t settings_version);
+/*
+ * Makes @call propose @drafts, with the new @settings unless that is NULL, by commands that the
+ * cluster's feature level has. It may refuse some drafts, and give others new ids. Returns 0,
+ * ERR_NOMEM or PACKED_TOO_LARGE.
+ */
+int change_command_make(
+    struct call *call,
+    const struct change_set *set,
+    struct drafts *drafts,
+    const struct put_settings_command *settings,
+    struct bytes author);
 
 #endif

@@ -6,12 +6,11 @@
 #include <string.h>
 
 #include "base/err.h"
-#include "proto/level.h"
+#include "base/memory.h"
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/settings_body.h"
 #include "server/manage/admin/reservations/change_calls.h"
-#include "server/manage/admin/reservations/reservation_task.h"
 #include "server/manage/admin/reservations/written_reservations.h"
 #include "server/services/json/member.h"
 #include "storage/settings/packed.h"
@@ -22,17 +21,17 @@
  *
  * Each step returns false with the answer filled in, or when out of memory.
  */
+enum { MEMORY_PER_EDIT = 32 * 1024 }; /* of the host's; an edit of the settings takes a third */
+
 struct run {
     struct http_request request; /* its body is the text of the settings, if that is needed */
     struct http_answer *answer;
     struct change_set *set;
-    struct call *lookup;
-    struct drafts *drafts; /* of the lookup; one for each change */
-    struct draft **by_id;
+    struct call *call;     /* the last one with the drafts */
+    struct drafts *drafts; /* one for each change that was not refused before */
 
     json_t *current; /* from change_set_read_settings(), or NULL */
     struct written_reservations *written;
-    bool edits_text;
     char *text;                 /* if it has been edited */
     struct settings_file *file; /* the new settings */
 };
@@ -40,26 +39,58 @@ struct run {
 /* Of two edits of the same version, one would be refused. */
 static pthread_mutex_t one_edit_at_a_time = PTHREAD_MUTEX_INITIALIZER;
 
+static const char is_stale[] = "somebody else has changed it; look at it and try again";
+
 static void refuse(
     struct http_answer *answer, enum outcome outcome, const char *why, uint64_t obstacle)
 {
-    struct call call = { .has_majority = true, .obstacle = obstacle };
+    struct call call = { .has_majority = true, .obstacle = obstacle, .result.outcome = outcome };
 
-    (void)reservation_refuse(&call, outcome, why);
+    (void)snprintf(call.detail, sizeof call.detail, "%s", why == NULL ? "" : why);
     handler_answer_refusal(answer, &call);
 }
 
-static void refuse_draft(struct draft *d, enum outcome outcome, const char *why)
-{
-    d->outcome = outcome;
-    d->detail = why;
-    d->is_skipped = true;
-}
-
-static const char is_stale[] = "somebody else has changed it; look at it and try again";
-static const char is_too_long[] = "the reservation and its options are too long";
-
 /* --- the drafts --- */
+
+/* Runs @task with a copy of the drafts, which then takes their place. */
+static bool call_with_drafts(
+    struct run *r, enum call_kind kind, const struct call_task *task, struct network_map *map_take)
+{
+    struct call *call = call_new(kind);
+
+    if (call == NULL) {
+        (void)network_map_free(map_take);
+        return false;
+    }
+
+    struct drafts *copy = arena_alloc(&call->arena, sizeof *copy);
+    struct draft *at = arena_array(&call->arena, r->drafts->n + 1, sizeof *at);
+
+    for (unsigned i = 0; at != NULL && i < r->drafts->n; i++) {
+        at[i] = r->drafts->at[i];
+        at[i].change.value.encoded = arena_copy(&call->arena, at[i].change.value.encoded);
+        at[i].tried.encoded = arena_copy(&call->arena, at[i].tried.encoded);
+    }
+    call->task = task;
+    call->input = copy;
+    call->map = map_take;
+    if (copy == NULL || call->arena.is_exhausted) {
+        (void)call_free(call);
+        return false;
+    }
+    *copy = *r->drafts;
+    copy->at = at;
+    (void)call_free(r->call);
+    r->call = handler_call(&r->request, call, CALL_WAIT_MS, r->answer);
+    r->drafts = copy;
+    if (r->call == NULL || r->call->arena.is_exhausted) {
+        return false;
+    }
+    if (r->call->result.outcome != OUTCOME_DONE) {
+        handler_answer_refusal(r->answer, r->call);
+    }
+    return r->call->result.outcome == OUTCOME_DONE;
+}
 
 static bool encode(
     const struct single_reservation *r, struct arena *arena, struct added_reservation *ret)
@@ -68,78 +99,93 @@ static bool encode(
     return reservation_encode(&r->value, arena, &ret->encoded) == 0;
 }
 
-static int compare_ids(const void *one, const void *other)
+static bool begin_draft(const struct change_set *set, unsigned i, struct draft *d)
 {
-    const uint64_t a = (*(struct draft *const *)one)->change.id;
-    const uint64_t b = (*(struct draft *const *)other)->change.id;
+    const struct reservation_change *c = &set->changes[i];
 
-    return (a > b) - (a < b);
-}
-
-static const char *name_of(const struct run *r, const struct draft *d)
-{
-    const unsigned line = r->set->changes[d - r->drafts->at].line;
-
-    return line == 0 ? "another change" : bulk_sentence(r->set->arena, "line %u", line);
-}
-
-static void check_rows(struct run *r)
-{
-    for (unsigned i = 0; i < r->set->n; i++) {
-        const struct reservation_change *c = &r->set->changes[i];
-        struct draft *d = &r->drafts->at[i];
-
-        r->by_id[i] = d;
-        d->is_skipped = d->is_skipped || d->outcome != OUTCOME_DONE;
-        d->change.is_in_settings =
-            c->id != 0 ? d->change.expected_version == 0 : c->value->value.n_other_macs > 0;
-        if (d->change.value.encoded.n > RESERVATION_ENCODED_MAX) {
-            refuse_draft(d, OUTCOME_INVALID, is_too_long);
-        } else if (
-            !d->change.is_in_settings && c->version != 0 &&
-            c->version != d->change.expected_version) {
-            refuse_draft(d, OUTCOME_STALE, is_stale);
-        }
+    *d = (struct draft){ .asked = *c, .origin = i, .change.id = c->name.id };
+    d->is_new = c->name.id == 0 && ip4_is_any(c->name.address) && c->name.v6.length == 0;
+    d->change.id = d->is_new ? reservation_new_id() : d->change.id;
+    if (c->value == NULL) {
+        return true;
     }
-    qsort((void *)r->by_id, r->set->n, sizeof *r->by_id, compare_ids);
-    for (unsigned i = 1; i < r->set->n; i++) {
-        struct draft *a = r->by_id[i - 1], *b = r->by_id[i];
+    d->n_other_macs = c->value->value.n_other_macs;
+    d->needs_network = c->value->is_ipv6_alone && c->value->value.network.n == 0;
+    return encode(c->value, set->arena, &d->change.value);
+}
 
-        if (a->change.id == b->change.id) {
-            refuse_draft(
-                a < b ? b : a,
-                OUTCOME_CONFLICT,
-                bulk_sentence(
-                    r->set->arena, "%s is about the same reservation", name_of(r, a < b ? a : b)));
-        }
+/* Returns whether @d is about a reservation that only the settings can have. */
+static bool is_written(const struct draft *d)
+{
+    return !d->is_new && d->change.expected_version == 0;
+}
+
+static void check_draft(struct draft *d)
+{
+    const uint64_t version = d->is_new ? CHANGE_NO_VERSION : d->change.expected_version;
+
+    d->asked.new_id = d->change.id;
+    d->change.is_in_settings = is_written(d) || d->n_other_macs > 0;
+    if (d->asked.outcome != OUTCOME_DONE) {
+        /* the lookup has refused it */
+    } else if (d->change.value.encoded.n > RESERVATION_ENCODED_MAX) {
+        draft_refuse(d, OUTCOME_INVALID, "the reservation and its options are too long");
+    } else if (!is_written(d) && d->asked.version != 0 && d->asked.version != version) {
+        draft_refuse(d, OUTCOME_STALE, is_stale);
     }
 }
 
 static bool look_up(struct run *r)
 {
     const struct change_set *set = r->set;
-    const struct drafts drafts = { .at = arena_array(set->arena, set->n + 1, sizeof *drafts.at),
-                                   .n = set->n };
-    bool is_good = drafts.at != NULL;
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < set->n; i++) {
+        n += set->changes[i].outcome == OUTCOME_DONE;
+    }
+    if (n > CHANGE_SET_MAX) {
+        http_problemf(
+            r->answer,
+            MHD_HTTP_UNPROCESSABLE_CONTENT,
+            "one change takes %d reservations; make several smaller ones",
+            CHANGE_SET_MAX);
+        return false;
+    }
+
+    struct drafts first = { .at = calloc(n + 1, sizeof *first.at) };
+    bool is_good = first.at != NULL;
 
     for (unsigned i = 0; is_good && i < set->n; i++) {
-        const struct reservation_change *c = &set->changes[i];
-        struct draft *d = &drafts.at[i];
+        is_good =
+            set->changes[i].outcome != OUTCOME_DONE || begin_draft(set, i, &first.at[first.n++]);
+    }
+    r->drafts = &first;
+    /* As a proposal, it needs the quorum: else "unchanged" might be out of date. */
+    is_good =
+        is_good &&
+        call_with_drafts(r, set->is_dry_run ? CALL_READ : CALL_PROPOSE, &change_look_up_task, NULL);
+    r->drafts = is_good ? r->drafts : NULL;
+    free(first.at);
+    for (unsigned i = 0; is_good && i < r->drafts->n; i++) {
+        check_draft(&r->drafts->at[i]);
+    }
+    return is_good;
+}
 
-        d->change.id = c->id != 0 ? c->id : reservation_new_id();
-        if (c->value != NULL) {
-            d->needs_network = c->value->is_ipv6_alone && c->value->value.network.n == 0;
-            is_good = encode(c->value, set->arena, &d->change.value);
-        }
+/* Gives the changes their results. Returns whether none is refused. */
+static bool report(const struct run *r)
+{
+    struct change_set *set = r->set;
+
+    set->n_refused = 0;
+    for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->drafts->n; d++) {
+        struct reservation_change *c = &set->changes[d->origin];
+
+        *c = d->asked;
+        c->detail = c->detail == NULL ? NULL : bulk_sentence(set->arena, "%s", c->detail);
+        set->n_refused += c->outcome != OUTCOME_DONE;
     }
-    r->by_id = (struct draft **)arena_array(set->arena, set->n + 1, sizeof *r->by_id);
-    r->lookup =
-        is_good && r->by_id != NULL ? change_call_look_up(&r->request, r->answer, &drafts) : NULL;
-    if (r->lookup != NULL) {
-        r->drafts = r->lookup->input;
-        check_rows(r);
-    }
-    return r->lookup != NULL;
+    return set->n_refused == 0;
 }
 
 /* --- the settings --- */
@@ -157,18 +203,37 @@ json_t *change_set_read_settings(const struct http_request *request, struct http
         "there are no settings yet");
 }
 
-static bool needs_settings(const struct run *r)
+static bool is_edit(const struct draft *d)
 {
-    bool needs = r->set->settings.n > 0;
+    return d->change.is_in_settings && !d->is_skipped;
+}
 
-    for (unsigned i = 0; i < r->set->n; i++) {
-        needs = needs || r->drafts->at[i].change.is_in_settings;
+static unsigned count_edits(const struct run *r)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < r->drafts->n; i++) {
+        n += is_edit(&r->drafts->at[i]);
     }
-    return needs;
+    return n;
+}
+
+static bool edits_settings(const struct run *r)
+{
+    return r->set->settings.n > 0 || count_edits(r) > 0;
 }
 
 static bool open_settings(struct run *r)
 {
+    if (count_edits(r) > memory_size() / MEMORY_PER_EDIT) {
+        http_problem(
+            r->answer,
+            MHD_HTTP_CONTENT_TOO_LARGE,
+            "this node has too little memory for so many changes in the settings; make fewer at a "
+            "time",
+            NULL);
+        return false;
+    }
     r->current = change_set_read_settings(&r->request, r->answer);
     if (r->current == NULL) {
         return false;
@@ -183,82 +248,105 @@ static bool open_settings(struct run *r)
            written_reservations_new(&r->written, file, r->request.body, &r->drafts->prefixes) == 0;
 }
 
-/* Finds the former value of change @i, which is of the settings, and notes the edit. */
-static bool note_edit(struct run *r, unsigned i)
+/* Finds the value that @d has in the settings now. */
+static bool find_former(const struct run *r, struct draft *d)
 {
-    struct reservation_change *c = &r->set->changes[i];
-    struct draft *d = &r->drafts->at[i];
-    struct arena *arena = r->set->arena;
+    const uint64_t version = (uint64_t)member_number(r->current, "applied_index");
+    struct changed_reservation *c = &d->change;
     struct single_reservation former;
 
-    if (c->id != 0 && !written_reservations_find(r->written, c->id, &former)) {
-        refuse_draft(d, OUTCOME_UNKNOWN, "there is no such reservation");
-        return true;
-    }
-    if (c->version != 0 && c->version != (uint64_t)member_number(r->current, "applied_index")) {
-        refuse_draft(d, OUTCOME_STALE, is_stale);
-        return true;
-    }
-    if (c->id != 0 && !encode(&former, arena, &d->change.former)) {
+    if (!written_reservations_find(r->written, c->id, &former)) {
+        draft_refuse(d, OUTCOME_UNKNOWN, "there is no such reservation");
+    } else if (d->asked.version != 0 && d->asked.version != version) {
+        draft_refuse(d, OUTCOME_STALE, is_stale);
+    } else if (encode(&former, r->set->arena, &c->former)) {
+        d->is_skipped = bytes_equal(c->former.encoded, c->value.encoded) &&
+                        c->former.subnet_id == c->value.subnet_id;
+    } else {
         return false;
     }
-    d->is_skipped = bytes_equal(d->change.former.encoded, d->change.value.encoded) &&
-                    d->change.former.subnet_id == d->change.value.subnet_id;
-    if (d->is_skipped) {
-        return true;
-    }
-    r->edits_text = true;
-    if (c->value == NULL) {
-        return written_reservations_change(r->written, c->id, NULL, &c->new_id) == 0;
+    return true;
+}
+
+static bool note_edit(const struct run *r, struct draft *d)
+{
+    struct arena *arena = r->set->arena;
+    uint64_t id = 0;
+
+    if (d->asked.value == NULL) {
+        return written_reservations_change(r->written, d->change.id, NULL, &id) == 0;
     }
 
-    struct single_reservation value = *c->value;
+    struct single_reservation value = *d->asked.value;
 
-    return reservation_decode(d->change.value.encoded, arena, &value.value) == 0 &&
-           written_reservations_change(r->written, c->id, &value, &c->new_id) == 0 &&
+    /* The copy outlasts the call that has the drafts now. */
+    return reservation_decode(arena_copy(arena, d->change.value.encoded), arena, &value.value) ==
+               0 &&
+           written_reservations_change(r->written, d->change.id, &value, &d->asked.new_id) == 0 &&
            encode(&value, arena, &d->tried);
 }
 
 static bool may_edit_settings(struct run *r)
 {
     const char *file = json_string_value(json_object_get(r->current, "file"));
+    const bool is_in_file = file != NULL && !r->set->may_edit_file;
+    const char *what = "this is defined in";
 
-    if (file != NULL && !r->set->may_edit_file) {
+    if (!is_in_file && role_permits(r->request.role, ROLE_ADMIN)) {
+        r->request.needed = ROLE_ADMIN;
+        return true;
+    }
+    for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->drafts->n; d++) {
+        what = is_edit(d) && !is_written(d) ? "several MAC addresses can only be in" : what;
+    }
+
+    const char *why =
+        is_in_file
+            ? bulk_sentence(
+                  r->set->arena,
+                  "%s the settings, which are kept in a file (%s); change it there, or add "
+                  "--edit-settings, and the file will lack the change",
+                  what,
+                  file)
+            : bulk_sentence(
+                  r->set->arena, "%s the settings, and changing them needs the role admin", what);
+
+    for (unsigned i = 0; r->set->is_edit_optional && i < r->drafts->n; i++) {
+        if (is_edit(&r->drafts->at[i])) {
+            draft_refuse(&r->drafts->at[i], OUTCOME_CONFLICT, why);
+        }
+    }
+    if (!r->set->is_edit_optional && why != NULL) {
         http_problem(
             r->answer,
-            MHD_HTTP_CONFLICT,
-            bulk_sentence(
-                r->set->arena,
-                "this is defined in the settings, which are kept in a file (%s); change it there, "
-                "or add --edit-settings, and the file will lack the change",
-                file),
-            json_pack(
-                "{s:s, s:b, s:s}", "outcome", "conflict", "majority", true, "settings_file", file));
-        return false;
+            is_in_file ? MHD_HTTP_CONFLICT : MHD_HTTP_FORBIDDEN,
+            why,
+            is_in_file ? json_pack(
+                             "{s:s, s:b, s:s}",
+                             "outcome",
+                             "conflict",
+                             "majority",
+                             true,
+                             "settings_file",
+                             file)
+                       : NULL);
     }
-    if (!role_permits(r->request.role, ROLE_ADMIN)) {
-        http_problem(
-            r->answer,
-            MHD_HTTP_FORBIDDEN,
-            "this is defined in the settings, and changing them needs the role admin",
-            NULL);
-        return false;
-    }
-    r->request.needed = ROLE_ADMIN;
-    return true;
+    return r->set->is_edit_optional;
 }
 
 static bool note_edits(struct run *r)
 {
+    struct draft *const end = r->drafts->at + r->drafts->n;
     bool is_good = true;
 
-    for (unsigned i = 0; is_good && i < r->set->n; i++) {
-        if (r->drafts->at[i].change.is_in_settings && !r->drafts->at[i].is_skipped) {
-            is_good = note_edit(r, i);
-        }
+    for (struct draft *d = r->drafts->at; is_good && d < end; d++) {
+        is_good = !is_edit(d) || !is_written(d) || find_former(r, d);
     }
-    r->set->edits_settings = r->edits_text || r->set->settings.n > 0;
-    return is_good && (!r->set->edits_settings || may_edit_settings(r));
+    is_good = is_good && (!edits_settings(r) || may_edit_settings(r));
+    for (struct draft *d = r->drafts->at; is_good && d < end; d++) {
+        is_good = !is_edit(d) || note_edit(r, d);
+    }
+    return is_good;
 }
 
 static bool make_settings(struct run *r)
@@ -285,106 +373,21 @@ static bool make_settings(struct run *r)
     return rv == 0 && settings_level_allows(&r->request, r->answer, r->file);
 }
 
-/* --- the trial --- */
-
-/* Takes the verdict of @tried for @d. A row of the same set is named by its line. */
-static void take_verdict(const struct run *r, struct draft *d, const struct draft *tried)
-{
-    const struct draft key = { .change.id = tried->obstacle }, *wanted = &key;
-    struct draft *const *rival = (struct draft *const *)bsearch(
-        (const void *)&wanted, (const void *)r->by_id, r->set->n, sizeof *r->by_id, compare_ids);
-
-    if (rival == NULL || (*rival)->is_skipped) {
-        d->obstacle = tried->obstacle;
-        d->detail = bulk_sentence(r->set->arena, "%s", tried->detail);
-    } else {
-        d->detail = bulk_sentence(
-            r->set->arena,
-            tried->fault == RESERVATION_ADDRESS_RESERVED ? "%s reserves the same address already"
-                                                         : "%s is for the same client",
-            name_of(r, *rival));
-    }
-    d->outcome = tried->outcome;
-}
-
-static bool try_all(struct run *r)
-{
-    struct change_set *set = r->set;
-    struct network_map *rest = NULL;
-
-    if (set->edits_settings && written_reservations_rest(r->written, &rest) != 0) {
-        return false;
-    }
-
-    struct call *call = change_call_try(&r->request, r->answer, r->drafts, rest);
-    const struct drafts *tried = call == NULL ? NULL : call->input;
-
-    for (unsigned i = 0; tried != NULL && i < set->n; i++) {
-        struct reservation_change *c = &set->changes[i];
-        struct draft *d = &r->drafts->at[i];
-
-        if (!d->is_skipped && tried->at[i].outcome != OUTCOME_DONE) {
-            take_verdict(r, d, &tried->at[i]);
-        }
-        c->outcome = d->outcome;
-        c->detail = d->detail;
-        c->obstacle = d->obstacle;
-        c->is_in_settings = d->change.is_in_settings;
-        c->is_unchanged = d->is_skipped && d->outcome == OUTCOME_DONE;
-        c->new_id = c->new_id != 0 ? c->new_id : d->change.id;
-        set->n_refused += d->outcome != OUTCOME_DONE;
-    }
-    (void)call_free(call);
-    return tried != NULL && !set->arena->is_exhausted;
-}
-
-/* --- the command --- */
-
-/* Lists the changes of rows, and if @has_edits those of the settings. Counts the additions. */
-static struct bytes list_changes(const struct run *r, bool has_edits, uint32_t *ret_n_added)
-{
-    size_t size = 1;
-
-    for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->set->n; d++) {
-        size +=
-            CHANGED_RESERVATION_OVERHEAD + d->change.value.encoded.n + d->change.former.encoded.n;
-    }
-
-    uint8_t *buffer = arena_alloc(r->set->arena, size);
-    struct writer out = writer_of(buffer, buffer == NULL ? 0 : size);
-
-    *ret_n_added = 0;
-    for (unsigned i = 0; i < r->set->n; i++) {
-        struct changed_reservation change = r->drafts->at[i].change;
-
-        change.id = r->set->changes[i].new_id;
-        if (!r->drafts->at[i].is_skipped && change.former.encoded.n <= RESERVATION_ENCODED_MAX &&
-            (has_edits || !change.is_in_settings)) {
-            changed_reservation_write(&out, &change);
-            *ret_n_added += r->set->changes[i].id == 0;
-        }
-    }
-    return writer_done(&out);
-}
-
 static const char *comment_of(const struct run *r)
 {
-    const struct draft *last = NULL;
+    const unsigned n = count_edits(r);
+    const struct draft *d = r->drafts->at;
     char client[CHANGE_CLIENT_MAX];
     struct reservation value;
-    unsigned n = 0;
 
-    for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->set->n; d++) {
-        if (d->change.is_in_settings && !d->is_skipped) {
-            last = d;
-            n++;
-        }
-    }
     if (r->set->comment != NULL || n == 0) {
         return r->set->comment != NULL ? r->set->comment : "";
     }
+    while (!is_edit(d)) {
+        d++;
+    }
 
-    const struct bytes before = last->change.former.encoded, after = last->change.value.encoded;
+    const struct bytes before = d->change.former.encoded, after = d->change.value.encoded;
 
     if (n > 1 || reservation_decode(after.n > 0 ? after : before, r->set->arena, &value) != 0) {
         return bulk_sentence(r->set->arena, "changed %u reservations", n);
@@ -398,118 +401,148 @@ static const char *comment_of(const struct run *r)
         change_describe_client(&value, client));
 }
 
-/* Returns 0, ERR_NOMEM or PACKED_TOO_LARGE. */
-static int make_command(const struct run *r, bool has_edits, struct command *c)
-{
-    const struct bytes changes = list_changes(r, has_edits, &c->n_imported);
-    struct put_settings_command *p = &c->put_settings;
-    char author[HTTP_AUTHOR_MAX];
-    uint8_t *packed = NULL;
+/* --- the result --- */
 
-    c->n_imported = r->set->is_import ? c->n_imported : 0;
-    c->import_file = r->set->import_file;
-    if (r->file == NULL) {
-        c->kind = COMMAND_PUT_RESERVATIONS;
-        c->put_reservations = (struct put_reservations_command){ .changes = changes };
-        return changes.n > PUT_SETTINGS_MAX ? PACKED_TOO_LARGE : 0;
-    }
-    c->kind = COMMAND_PUT_SETTINGS;
-    *p = (struct put_settings_command){
-        .version = r->drafts->settings_version + 1,
-        .document = r->file->encoded,
-        .source = r->request.body,
-        .comment = bytes_of_text(comment_of(r)),
-        .author = arena_copy(r->set->arena, bytes_of_text(http_author(&r->request, author))),
-        .changes = changes,
-    };
-
-    const int rv = packed_make(p, &packed);
-
-    p->packed = arena_copy(r->set->arena, p->packed);
-    free(packed);
-    return rv;
-}
-
+/* Returns the response to the change, which @call has made; or for NULL, which nothing needed. */
 static json_t *result_of(const struct run *r, const struct call *call)
 {
-    json_t *result = change_done_json(call, call->result.index);
+    const struct call none = { .result = r->drafts->last_put, .is_unchanged = true };
     const char *file = json_string_value(json_object_get(r->current, "file"));
+    const json_t *index = json_object_get(r->current, "applied_index");
+    const struct call *last = call != NULL ? call : &none;
+    json_t *result = change_done_json(last, last->result.index);
+    json_t *more = NULL;
 
-    if (r->set->edits_settings) {
+    if (r->file != NULL) {
+        more = json_pack(
+            "{s:I, s:s*, s:o*}",
+            "settings_version",
+            (json_int_t)r->drafts->settings_version + 1,
+            "settings_file",
+            file,
+            "note",
+            file == NULL ? NULL
+                         : json_sprintf("the file of the settings (%s) lacks this change", file));
+    } else if (call == NULL) {
+        more = json_pack(
+            "{s:O*, s:O*, s:O*}",
+            "version",
+            index,
+            "index",
+            index,
+            "applied_at",
+            json_object_get(r->current, "applied_at"));
+    }
+    (void)json_object_update_new(result, more);
+    if (r->drafts->n == 1 && r->set->settings.n == 0) {
         (void)json_object_update_new(
             result,
             json_pack(
-                "{s:I, s:s*, s:o*}",
-                "settings_version",
-                (json_int_t)call->command.put_settings.version,
-                "settings_file",
-                file,
+                "{s:o, s:s*}",
+                "id",
+                reservation_id_json(r->drafts->at->asked.new_id),
                 "note",
-                file == NULL
-                    ? NULL
-                    : json_sprintf("the file of the settings (%s) lacks this change", file)));
+                r->drafts->note));
     }
     return result;
 }
 
-/* The versions of the settings keep each former value too, so the edits are listed for the audit
- * log only where that is possible. */
-static json_t *propose(struct run *r)
+static json_t *conclude(struct run *r, const struct call *call)
 {
-    const struct change_set *set = r->set;
-    struct command command = { .origin = 0 };
-    int rv = make_command(r, r->drafts->level >= LEVEL_OF_CHANGE_SETS, &command);
+    const enum outcome outcome = call->result.outcome;
 
-    rv = rv == PACKED_TOO_LARGE ? make_command(r, false, &command) : rv;
-    if (rv == PACKED_TOO_LARGE) {
-        refuse(r->answer, OUTCOME_LIMITED, "one change takes 1 MiB; make several smaller ones", 0);
+    if (outcome == OUTCOME_DONE || (call->n_items > 0 && call->has_majority)) {
+        for (unsigned i = 0; call->kind != CALL_READ && i < r->drafts->n; i++) {
+            const struct result *own = call->n_items > 0 ? &call->items[i].result : &call->result;
+            struct draft *d = &r->drafts->at[i];
+
+            d->asked.outcome = own->outcome;
+            d->asked.index = d->is_skipped || own->outcome != OUTCOME_DONE ? 0 : own->index;
+            r->set->is_applied = true;
+        }
+        (void)report(r);
+        return result_of(r, call);
     }
-    if (rv != 0 || set->arena->is_exhausted) {
+    if (outcome != OUTCOME_CONFLICT && outcome != OUTCOME_INVALID) {
+        handler_answer_refusal(r->answer, call);
         return NULL;
     }
-    if (set->is_dry_run) {
-        return json_object();
+    /* The state has changed since the trial. Another one finds what is in the way now. */
+    if (r->file == NULL && !call_with_drafts(r, CALL_READ, &change_trial_task, NULL)) {
+        return NULL;
     }
-    if (!set->edits_settings && command.put_reservations.changes.n == 0) {
-        return json_pack(
-            "{s:O*, s:O*, s:O*, s:[], s:b}",
-            "version",
-            json_object_get(r->current, "applied_index"),
-            "index",
-            json_object_get(r->current, "applied_index"),
-            "applied_at",
-            json_object_get(r->current, "applied_at"),
-            "lagging",
-            "unchanged",
-            true);
+    if (report(r)) {
+        refuse(r->answer, OUTCOME_CONFLICT, "the state has changed meanwhile; try again", 0);
+        return NULL;
+    }
+    return json_object();
+}
+
+/* --- the whole run --- */
+
+static json_t *propose(struct run *r)
+{
+    struct put_settings_command settings = { .version = r->drafts->settings_version + 1 };
+    char author[HTTP_AUTHOR_MAX];
+    struct call *call = call_new(CALL_PROPOSE);
+    json_t *result = NULL;
+
+    if (r->file != NULL) {
+        const char *comment = comment_of(r);
+
+        settings.document = r->file->encoded;
+        settings.source = r->request.body;
+        settings.comment = bytes_of_text(comment == NULL ? "" : comment);
     }
 
-    struct call *call =
-        change_call_propose(&r->request, r->answer, &command, set->settings_version);
-    json_t *result = call == NULL ? NULL : result_of(r, call);
+    const int rv = call == NULL ? ERR_NOMEM
+                                : change_command_make(
+                                      call,
+                                      r->set,
+                                      r->drafts,
+                                      r->file == NULL ? NULL : &settings,
+                                      bytes_of_text(http_author(&r->request, author)));
 
+    if (!report(r)) {
+        result = json_object();
+    } else if (rv == PACKED_TOO_LARGE) {
+        refuse(r->answer, OUTCOME_LIMITED, "one change takes 1 MiB; make several smaller ones", 0);
+    } else if (rv == 0 && !r->set->arena->is_exhausted) {
+        call = handler_call(&r->request, call, CALL_WAIT_MS, r->answer);
+        result = call == NULL ? NULL : conclude(r, call);
+    }
     (void)call_free(call);
     return result;
 }
 
-static json_t *judge_and_propose(struct run *r, bool has_settings)
+static json_t *judge_and_propose(struct run *r)
 {
-    const struct change_set *set = r->set;
+    const uint64_t version = r->set->settings_version;
+    struct network_map *rest = NULL;
+    unsigned n_skipped = 0;
 
-    if (has_settings && !open_settings(r)) {
+    if (edits_settings(r) && !open_settings(r)) {
         return NULL;
     }
-    if (set->settings_version != 0 && set->settings_version != r->drafts->settings_version) {
+    if (version != 0 && version != r->drafts->settings_version) {
         refuse(r->answer, OUTCOME_STALE, "the settings have changed meanwhile; start again", 0);
         return NULL;
     }
-    if (!note_edits(r) || !try_all(r)) {
+    if (!note_edits(r) ||
+        (edits_settings(r) && written_reservations_rest(r->written, &rest) != 0) ||
+        !call_with_drafts(r, CALL_READ, &change_trial_task, rest)) {
         return NULL;
     }
-    if (set->n_refused > 0) {
+    if (!report(r)) {
         return json_object();
     }
-    return !set->edits_settings || make_settings(r) ? propose(r) : NULL;
+    if (edits_settings(r)) {
+        return make_settings(r) ? propose(r) : NULL;
+    }
+    for (unsigned i = 0; i < r->drafts->n; i++) {
+        n_skipped += r->drafts->at[i].is_skipped;
+    }
+    return n_skipped == r->drafts->n ? result_of(r, NULL) : propose(r);
 }
 
 json_t *change_set_run(
@@ -518,30 +551,20 @@ json_t *change_set_run(
     struct run r = { .request = *request, .answer = answer, .set = set };
     json_t *result = NULL;
 
-    set->n_refused = 0;
-    for (unsigned i = 0; i < set->n; i++) {
-        set->changes[i].new_id = 0;
-    }
-    if (set->n > CHANGE_SET_MAX) {
-        http_problemf(
-            answer,
-            MHD_HTTP_UNPROCESSABLE_CONTENT,
-            "one change takes %d reservations; make several smaller ones",
-            CHANGE_SET_MAX);
-    } else if (!look_up(&r)) {
+    if (!look_up(&r)) {
         /* the error is in @answer */
-    } else if (needs_settings(&r)) {
+    } else if (edits_settings(&r)) {
         (void)pthread_mutex_lock(&one_edit_at_a_time);
-        result = judge_and_propose(&r, true);
+        result = judge_and_propose(&r);
         (void)pthread_mutex_unlock(&one_edit_at_a_time);
     } else {
-        result = judge_and_propose(&r, false);
+        result = judge_and_propose(&r);
     }
     (void)settings_file_free(r.file);
     free(r.text);
     (void)written_reservations_free(r.written);
     json_decref(r.current);
-    (void)call_free(r.lookup);
+    (void)call_free(r.call);
     return result;
 }
 

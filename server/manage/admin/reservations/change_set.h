@@ -2,32 +2,33 @@
 #define SERVER_ADMIN_RESERVATIONS_CHANGE_SET_H
 
 #include "proto/reservation_changes.h"
-#include "server/config/settings_reservation.h"
-#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/reservations/reservation_walk.h"
 
 /*
  * A change set changes, adds and removes reservations, wherever they are stored, and may bring new
- * settings. It is one log entry, and is judged by the state after its last change, so two hosts can
- * swap their addresses. For HTTP threads.
+ * settings. Every change of a reservation is made by one. It is one log entry, and is judged by the
+ * state after its last change, so two hosts can swap their addresses. For HTTP threads.
  *
  * A reservation of the settings is changed in their text, as a new version. That needs the role
- * admin. A new reservation becomes a row, unless it has several MAC addresses, which only the
- * settings can hold. A change of rows needs feature level 8.
+ * admin. Any other is a row, unless it has several MAC addresses, which only the settings can hold.
  */
 enum { CHANGE_SET_MAX = CHANGED_RESERVATIONS_MAX };
 
+#define CHANGE_NO_VERSION UINT64_MAX /* the reservation must not exist yet */
+
 struct reservation_change {
-    uint64_t id;                            /* as in the view `reservations`; 0: add one */
-    uint64_t version;                       /* that it must still have there; 0: any */
+    struct reservation_name name;           /* all zero: add one */
+    uint64_t version;                       /* that it must still have; 0: any */
     const struct single_reservation *value; /* NULL: remove it */
     unsigned line;                          /* in a file, for messages; or 0 */
+    bool may_add;                           /* under name.id, if no row has that */
 
-    /* results */
-    enum outcome outcome; /* DONE if it fits; else UNKNOWN, STALE, INVALID or CONFLICT */
-    const char *detail;   /* why it does not; in the arena */
+    /* Results. A change that is refused already is left out, so the others can be run again. */
+    enum outcome outcome; /* DONE if it fits */
+    const char *detail;   /* why it does not; in the arena, or NULL */
     uint64_t obstacle;    /* the id of a row that is in the way, or 0 */
     uint64_t new_id;      /* in the settings, an id changes with addresses and identifiers */
-    bool is_in_settings, is_unchanged;
+    uint64_t index;       /* of the log entry that has applied it, or 0 */
 };
 
 struct change_set {
@@ -37,14 +38,17 @@ struct change_set {
     uint64_t settings_version; /* that the settings must still have; 0: any */
     const char *comment;       /* of the new version of the settings, or NULL */
     bool is_dry_run;
-    bool may_edit_file; /* change the settings although they are kept in a file */
-    bool is_import;     /* all additions are one event, which names `import_file` */
+    bool is_prompt;        /* as in struct call */
+    bool may_edit_file;    /* change the settings although they are kept in a file */
+    bool is_edit_optional; /* if they may not be edited, only the changes in them are refused */
+    bool may_split;        /* into a command each, if no one command fits; CALL_ITEMS_MAX at most */
+    bool is_import;        /* all additions are one event, which names `import_file` */
     struct bytes import_file;
     struct arena *arena;
 
     /* results */
-    unsigned n_refused;
-    bool edits_settings;
+    unsigned n_refused; /* by the last run */
+    bool is_applied;    /* if it was split, some changes may be refused even so */
 };
 
 /*

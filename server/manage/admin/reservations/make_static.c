@@ -1,15 +1,12 @@
-#include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "server/config/values.h"
-#include "server/manage/admin/common/change.h"
 #include "server/manage/admin/leases/address.h"
 #include "server/manage/admin/reservations/change_set.h"
 #include "server/manage/admin/reservations/reservation_json.h"
-#include "server/manage/admin/reservations/reservation_task.h"
-#include "server/manage/admin/reservations/reservation_walk.h"
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
@@ -17,7 +14,7 @@
  * make-static: reserves leased addresses and prefixes for their clients, in one log command.
  *
  * Each lease goes into the draft of a reservation: a new one, or a copy of the one that its
- * client has. If that is in the settings, a change set applies the drafts.
+ * client has. A change set applies the drafts.
  */
 enum { STATIC_LEASES_MAX = 64 };
 
@@ -27,55 +24,66 @@ struct static_plan {
     unsigned n_leases;
     struct lease_address leases[STATIC_LEASES_MAX];
     enum match_by by;
-    struct bytes comment, author;
-    bool may_edit_settings, edits_settings;
-    uint64_t settings_version; /* in which the drafts are complete, for a change set; else 0 */
+    struct bytes comment;
+    bool may_edit_settings;
+    uint64_t settings_version; /* if a draft is of the settings; else 0 */
 
     unsigned n_drafts;
-    struct operator_reservation drafts[STATIC_LEASES_MAX]; /* with the version to replace, or 0 */
-    struct placed_reservation former[STATIC_LEASES_MAX];   /* while prepare() runs; or all NULL */
-    struct put_reservation_command items[PUT_RESERVATIONS_MAX];
+    struct single_reservation drafts[STATIC_LEASES_MAX];
+    struct reservation_change changes[STATIC_LEASES_MAX];
+    struct placed_reservation former[STATIC_LEASES_MAX]; /* while prepare() runs */
 };
 
 /* --- on the loop thread --- */
 
-static bool refuse_beyond(struct call *call, enum outcome outcome, unsigned max, const char *what)
+__attribute__((format(printf, 3, 4))) static bool refuse(
+    struct call *call, enum outcome outcome, const char *format, ...)
 {
+    va_list values;
+
+    va_start(values, format);
+    (void)vsnprintf(call->detail, sizeof call->detail, format, values);
+    va_end(values);
     call->result.outcome = outcome;
-    (void)snprintf(
-        call->detail, sizeof call->detail, "there is no space for more than %u %s", max, what);
     return false;
 }
 
+/* Returns a copy of @r in the arena of @call. */
+static struct reservation copy_of(struct call *call, const struct reservation *r)
+{
+    struct reservation copy = { .is_global = false };
+    struct bytes encoded;
+
+    call->arena.is_exhausted |= reservation_encode(r, &call->arena, &encoded) != 0 ||
+                                reservation_decode(encoded, &call->arena, &copy) != 0;
+    return copy;
+}
+
 /* Returns the draft of @own, or for no value that of a new reservation. */
-static struct operator_reservation *draft_of(struct call *call, struct placed_reservation own)
+static struct reservation *draft_of(struct call *call, struct placed_reservation own)
 {
     struct static_plan *p = call->input;
-    struct bytes encoded;
 
     for (unsigned i = 0; own.value != NULL && i < p->n_drafts; i++) {
         if (p->former[i].value == own.value) {
-            return &p->drafts[i];
+            return &p->drafts[i].value;
         }
     }
-    p->former[p->n_drafts] = own;
 
-    struct operator_reservation *d = &p->drafts[p->n_drafts++];
+    struct single_reservation *d = &p->drafts[p->n_drafts];
+    struct reservation_change *c = &p->changes[p->n_drafts];
 
-    d->id = own.value == NULL ? reservation_new_id() : reservation_view_id(&own);
+    p->former[p->n_drafts++] = own;
+    c->value = d;
     if (own.value != NULL) {
-        const struct single_reservation single = reservation_single(&own);
-
-        d->version = own.row == NULL ? 0 : own.row->version;
-        d->subnet_id = ip4_is_any(single.value.address) ? single.subnet.network.value : 0;
-        p->edits_settings = p->edits_settings || own.row == NULL;
-        if (reservation_encode(&single.value, &call->arena, &encoded) != 0 ||
-            reservation_decode(encoded, &call->arena, &d->value) != 0) {
-            call->arena.is_exhausted = true;
-        }
+        *d = reservation_single(&own);
+        d->value = copy_of(call, &d->value);
+        c->name.id = reservation_view_id(&own);
+        c->version = own.row == NULL ? 0 : own.row->version;
+        p->settings_version = own.row == NULL ? network_map_version(own.map) : p->settings_version;
     }
     d->value.comment = p->comment.n > 0 ? p->comment : d->value.comment;
-    return d;
+    return &d->value;
 }
 
 /* Returns the place of @own, whose row is @row; or no value if the plan may not change it. */
@@ -95,14 +103,8 @@ static struct placed_reservation place_of(
  * of @global that is for its family. */
 static void inherit(struct call *call, struct reservation *r, const struct reservation *global)
 {
-    struct reservation copy;
-    struct bytes encoded;
+    const struct reservation copy = copy_of(call, global);
 
-    if (reservation_encode(global, &call->arena, &encoded) != 0 ||
-        reservation_decode(encoded, &call->arena, &copy) != 0) {
-        call->arena.is_exhausted = true;
-        return;
-    }
     r->hostname = copy.hostname;
     if (r->network.n > 0) {
         r->options6 = copy.options6;
@@ -152,29 +154,27 @@ static bool plan4(struct call *call, const struct admin_sources *sources, struct
 
     if (!lease_table_find(store_leases(sources->store), address, &l) || l.state != LEASE_BOUND ||
         !lease_is_held(&l, replica_cluster_time(sources->replica))) {
-        return reservation_refuse(call, OUTCOME_UNKNOWN, "no client holds this address");
+        return refuse(call, OUTCOME_UNKNOWN, "no client holds this address");
     }
 
     const struct reservation *own = reservation_of(sources->store, &l);
     const struct placed_reservation former =
         find_addressless(p, store_map(sources->store), address, own);
-    struct operator_reservation *d = draft_of(call, former);
+    struct reservation *d = draft_of(call, former);
 
-    if (!ip4_is_any(d->value.address)) {
-        return reservation_refuse(
-            call, OUTCOME_CONFLICT, "a client has one reserved address in a subnet");
+    if (!ip4_is_any(d->address)) {
+        return refuse(call, OUTCOME_CONFLICT, "a client has one reserved address in a subnet");
     }
     if (former.value == NULL && l.hw_address.n > 0 && p->by != BY_CLIENT_ID) {
-        d->value.hw_type = l.hw_type;
-        d->value.hw_address = arena_copy(&call->arena, l.hw_address);
+        d->hw_type = l.hw_type;
+        d->hw_address = arena_copy(&call->arena, l.hw_address);
     } else if (former.value == NULL) {
-        d->value.client_id = arena_copy(&call->arena, l.client_key);
+        d->client_id = arena_copy(&call->arena, l.client_key);
     }
     if (own != NULL && own->is_global) {
-        inherit(call, &d->value, own);
+        inherit(call, d, own);
     }
-    d->value.address = address;
-    d->subnet_id = 0;
+    d->address = address;
     return true;
 }
 
@@ -194,7 +194,7 @@ static struct reservation *draft6_of(
         former = place_of(p, map, own, reservation_table_row6(operator_reservations(map), own));
     }
     if (former.value != NULL) {
-        return &draft_of(call, former)->value;
+        return draft_of(call, former);
     }
     for (unsigned i = 0; i < p->n_drafts; i++) {
         struct reservation *begun = &p->drafts[i].value;
@@ -205,7 +205,7 @@ static struct reservation *draft6_of(
         }
     }
 
-    struct reservation *r = &draft_of(call, former)->value;
+    struct reservation *r = draft_of(call, former);
 
     r->network = arena_copy(&call->arena, network->name);
     if (client->hw_source > HW_SOURCE_DUID && p->by != BY_CLIENT_ID) {
@@ -245,13 +245,13 @@ static bool plan6(struct call *call, const struct admin_sources *sources, struct
 
     if (!lease6_table_find(store6_leases(sources->store), leased, &l) || network == NULL ||
         l.state != LEASE_BOUND || !lease6_is_held(&l, replica_cluster_time(sources->replica))) {
-        return reservation_refuse(call, OUTCOME_UNKNOWN, "no client holds this address");
+        return refuse(call, OUTCOME_UNKNOWN, "no client holds this address");
     }
     if (network6_former_value(map, leased) != NULL) {
-        return reservation_refuse(call, OUTCOME_CONFLICT, "its prefix is no longer in use");
+        return refuse(call, OUTCOME_CONFLICT, "its prefix is no longer in use");
     }
     if (network6_reservation_of(map, l.prefix) != NULL) {
-        return reservation_refuse(call, OUTCOME_CONFLICT, "it is reserved already");
+        return refuse(call, OUTCOME_CONFLICT, "it is reserved already");
     }
 
     struct reservation *r = draft6_of(call, map, network, &l.client);
@@ -265,11 +265,12 @@ static bool plan6(struct call *call, const struct admin_sources *sources, struct
         add_v6(&call->arena, &r->prefixes, &r->n_prefixes, l.prefix);
     }
     if (r->n_addresses6 > RESERVED6_MAX || r->n_prefixes > RESERVED6_MAX) {
-        return refuse_beyond(
+        return refuse(
             call,
             OUTCOME_CONFLICT,
-            RESERVED6_MAX,
-            "IPv6 addresses, and as many prefixes, in a reservation");
+            "there is no space for more than %d IPv6 addresses, and as many prefixes, in a "
+            "reservation",
+            RESERVED6_MAX);
     }
     return true;
 }
@@ -293,84 +294,32 @@ static bool plan_all(struct call *call, const struct admin_sources *sources)
         return false;
     }
     return p->n_drafts <= PUT_RESERVATIONS_MAX ||
-           refuse_beyond(call, OUTCOME_INVALID, PUT_RESERVATIONS_MAX, "reservations in one change");
+           refuse(
+               call,
+               OUTCOME_INVALID,
+               "there is no space for more than %d reservations in one change",
+               PUT_RESERVATIONS_MAX);
 }
 
-/* Returns the id and the present value of a reservation, from which a caller can undo the
- * change. */
-static json_t *undo_json(const struct placed_reservation *former, uint64_t id)
-{
-    json_t *before = json_null();
-
-    if (former->value != NULL) {
-        const struct single_reservation single = reservation_single(former);
-
-        before = reservation_to_json(&single);
-    }
-    return json_pack("{s:o, s:o}", "id", json_sprintf("%016" PRIx64, id), "before", before);
-}
-
+/* Also lists the present value of each reservation, from which a caller can undo the change. */
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     struct static_plan *p = call->input;
 
-    if (!plan_all(call, sources)) {
-        return false;
-    }
-    call->json = json_pack("{s:[]}", "reservations");
-    for (unsigned i = 0; i < p->n_drafts; i++) {
-        struct operator_reservation *d = &p->drafts[i];
-        json_t *undo = undo_json(&p->former[i], d->id);
+    call->json = plan_all(call, sources) ? json_array() : NULL;
+    for (unsigned i = 0; call->json != NULL && i < p->n_drafts; i++) {
+        json_t *before = json_null();
 
-        if (json_array_append_new(json_object_get(call->json, "reservations"), undo) != 0 ||
-            call->arena.is_exhausted ||
-            reservation_encode(&d->value, &call->arena, &d->encoded) != 0) {
-            return reservation_refuse(call, OUTCOME_OVERLOADED, "out of memory");
+        if (p->former[i].value != NULL) {
+            const struct single_reservation single = reservation_single(&p->former[i]);
+
+            before = reservation_to_json(&single);
         }
-        if (d->encoded.n > RESERVATION_ENCODED_MAX) {
-            return reservation_refuse(
-                call, OUTCOME_INVALID, "the reservation and its options are too long");
-        }
-        p->items[i] = (struct put_reservation_command){
-            d->id, d->version, d->encoded, p->author, d->subnet_id
-        };
+        p->drafts[i].is_ipv6_alone = p->drafts[i].value.network.n > 0;
+        call->arena.is_exhausted |=
+            json_array_append_new(call->json, json_pack("{s:o}", "before", before)) != 0;
     }
-    if (p->edits_settings) {
-        p->settings_version = network_map_version(store_map(sources->store));
-        return false;
-    }
-    if (p->n_drafts == 1) { /* this works at every feature level */
-        call->id = p->items[0].id;
-        call->command =
-            (struct command){ .kind = COMMAND_PUT_RESERVATION, .put_reservation = p->items[0] };
-    } else {
-        call->command = (struct command){
-            .kind = COMMAND_PUT_RESERVATIONS,
-            .put_reservations = { .n_items = p->n_drafts, .items = p->items }
-        };
-    }
-    return true;
-}
-
-static void explain(struct call *call, const struct admin_sources *sources)
-{
-    const struct static_plan *p = call->input;
-
-    if (call->result.outcome != OUTCOME_CONFLICT && call->result.outcome != OUTCOME_INVALID) {
-        return;
-    }
-    for (unsigned i = 0; i < p->n_drafts; i++) {
-        const struct reservation_verdict verdict = reservation_verdict_now(sources, &p->drafts[i]);
-
-        if (verdict.fault != RESERVATION_FITS) {
-            call->obstacle = change_explain_verdict(&p->drafts[i], &verdict, call->detail);
-            return;
-        }
-    }
-    if (p->n_drafts > 1 && call->result.outcome == OUTCOME_CONFLICT) {
-        (void)reservation_refuse(
-            call, OUTCOME_CONFLICT, "the reservations for these leases conflict with each other");
-    }
+    return false;
 }
 
 /* --- on the HTTP thread --- */
@@ -399,52 +348,31 @@ static bool read_leases(const json_t *texts, struct static_plan *p)
     return p->n_leases > 0;
 }
 
-/* Applies the drafts of @call, some of which are of the settings. */
-static void answer_by_change_set(
-    const struct http_request *request, struct http_answer *answer, struct call *call)
+static void apply(const struct http_request *request, struct http_answer *answer, struct call *call)
 {
-    const struct static_plan *p = call->input;
-    json_t *undo = json_object_get(call->json, "reservations");
-    struct single_reservation values[PUT_RESERVATIONS_MAX];
-    struct reservation_change changes[PUT_RESERVATIONS_MAX];
-    struct change_set set = { .changes = changes,
+    struct static_plan *p = call->input;
+    struct change_set set = { .changes = p->changes,
                               .n = p->n_drafts,
                               .settings_version = p->settings_version,
                               .arena = &call->arena };
-
-    for (unsigned i = 0; i < set.n; i++) {
-        const struct operator_reservation *d = &p->drafts[i];
-
-        values[i] = (struct single_reservation){ .value = d->value,
-                                                 .subnet.network = ip4_of(d->subnet_id),
-                                                 .is_ipv6_alone = d->value.network.n > 0 };
-        changes[i] = (struct reservation_change){ .id = p->former[i].value == NULL ? 0 : d->id,
-                                                  .version = d->version,
-                                                  .value = &values[i] };
-    }
-
     json_t *result = change_set_run_whole(request, answer, &set);
 
-    for (unsigned i = 0; result != NULL && i < set.n; i++) {
-        json_t *id = json_sprintf("%016" PRIx64, changes[i].new_id);
-
-        if (set.n == 1) {
-            (void)json_object_set(result, "id", id);
-        }
-        (void)json_object_set_new(json_array_get(undo, i), "id", id);
+    for (unsigned i = 0; i < set.n; i++) {
+        (void)json_object_set_new(
+            json_array_get(call->json, i), "id", reservation_id_json(p->changes[i].new_id));
     }
-    (void)json_object_update(result, call->json);
+    (void)json_object_set(result, "reservations", call->json);
     change_set_answer(answer, result);
 }
 
-/* Returns true if the answer is that of a change set. */
+/* Returns true if the plan was to edit the settings. */
 static bool answer_plan(
     const struct http_request *request, struct http_answer *answer, const struct static_plan *plan)
 {
-    static const struct call_task task = { prepare, explain };
+    static const struct call_task task = { prepare, NULL };
     struct call *call = call_new(CALL_PROPOSE);
     struct static_plan *p = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *p);
-    char author[HTTP_AUTHOR_MAX];
+    bool edits_settings = false;
 
     if (p == NULL) {
         (void)call_free(call);
@@ -452,17 +380,17 @@ static bool answer_plan(
     }
     *p = *plan;
     p->comment = arena_copy(&call->arena, p->comment);
-    p->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
     call->task = &task;
     call->input = p;
     call = handler_call(request, call, CALL_WAIT_MS, answer);
-    if (call == NULL || p->settings_version == 0) {
-        handler_answer_result(answer, call);
-        return false;
+    if (call != NULL && call->result.outcome != OUTCOME_DONE) {
+        handler_answer_refusal(answer, call);
+    } else if (call != NULL && call->json != NULL && !call->arena.is_exhausted) {
+        edits_settings = p->settings_version != 0;
+        apply(request, answer, call);
     }
-    answer_by_change_set(request, answer, call);
     (void)call_free(call);
-    return true;
+    return edits_settings;
 }
 
 /* A caller who may not edit the settings can still add a reservation by another identifier. */

@@ -57,7 +57,7 @@ static void add_row(void *data, const struct reservation_copy *r)
     json_t *row = json_pack(
         "{s:o, s:o, s:o}",
         "id",
-        r->id == 0 ? json_null() : json_sprintf("%016" PRIx64, r->id),
+        r->version == 0 ? json_null() : reservation_id_json(r->id),
         "reservation",
         reservation_to_json(&r->single),
         "encoded",

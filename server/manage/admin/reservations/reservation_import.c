@@ -1,18 +1,84 @@
 #include "server/manage/admin/reservations/reservation_import.h"
 
-#include <inttypes.h>
+#include <pthread.h>
 #include <stdlib.h>
 
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/pasted.h"
 #include "server/manage/admin/http/browser.h"
+#include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/manage/admin/reservations/reservation_merge.h"
 #include "server/services/json/member.h"
 
 /* POST /v1/reservations:import: adds many reservations from JSON or CSV, and on request changes
  * those that differ from a CSV file. By default it does all or none. */
+
+/* Each may take much of the memory. */
+static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
+
+/* --- the rows --- */
+
+bool reservation_import_allocate(struct reservation_reading *in, size_t n)
+{
+    in->call->items = arena_array(&in->call->arena, n, sizeof *in->call->items);
+    in->import->rows = arena_array(&in->call->arena, n, sizeof *in->import->rows);
+    in->import->changes = arena_array(&in->call->arena, n, sizeof *in->import->changes);
+    return !in->call->arena.is_exhausted;
+}
+
+int reservation_import_parse(
+    struct reservation_reading *in, unsigned i, json_t *keys, struct single_reservation *ret_value)
+{
+    struct reservation_import_row *w = &in->import->rows[i];
+    const char *network = json_string_value(json_object_get(keys, "network"));
+
+    if (network != NULL) {
+        w->network = bulk_sentence(&in->call->arena, "%s", network);
+        (void)json_object_del(keys, "network");
+    }
+    arena_reset(&in->scratch);
+
+    const int r = reservation_from_json(keys, &in->scratch, in->problems, ret_value);
+
+    if (r == 0 && ret_value->is_ipv6_alone && w->network != NULL) {
+        ret_value->value.network = bytes_of_text(w->network);
+    }
+    return r;
+}
+
+/* Prefers the error in a value to a follow-up error about the whole reservation, which is reported
+ * at column 1. */
+const char *reservation_import_error(const struct reservation_reading *in)
+{
+    for (unsigned i = 0; i < problems_kept(in->problems); i++) {
+        if (in->problems->list[i].at.column > 1) {
+            return in->problems->list[i].text;
+        }
+    }
+    return in->problems->list[0].text;
+}
+
+bool reservation_import_refuse(struct reservation_reading *in, unsigned i, const char *why)
+{
+    in->import->rows[i].is_unreadable = true;
+    in->call->items[i].detail = bulk_sentence(&in->call->arena, "%s", why);
+    return in->call->items[i].detail != NULL;
+}
+
+/* The copy leaves the parser's garbage behind, in the scratch arena. */
+bool reservation_import_set(
+    struct reservation_reading *in, unsigned i, const struct single_reservation *r)
+{
+    struct reservation_import_row *w = &in->import->rows[i];
+
+    w->value = *r;
+    w->value.note = NULL;
+    in->call->items[i].address = r->value.address;
+    return reservation_encode(&r->value, &in->call->arena, &w->encoded) == 0 &&
+           reservation_decode(w->encoded, &in->call->arena, &w->value.value) == 0;
+}
 
 /* --- JSON --- */
 
@@ -72,6 +138,97 @@ static bool read_json(struct reservation_reading *in)
     return is_read;
 }
 
+/* --- the clients that would move to another IPv4 address --- */
+
+enum { CLIENT_IN_NETWORK_MAX = NETWORK_NAME_MAX + 1 + CLIENT_KEY_MAX };
+
+/* Makes the key of a map from a MAC address or a client identifier in a network. */
+static size_t key_of(struct bytes network, struct bytes client, char out[CLIENT_IN_NETWORK_MAX])
+{
+    struct writer key = writer_of(out, CLIENT_IN_NETWORK_MAX);
+
+    writer_bytes(&key, network);
+    writer_u8(&key, 0);
+    writer_bytes(&key, client);
+    return key.n;
+}
+
+/* Returns the new reservation for the client of @l in @network, or NULL. */
+static const struct reservation *target_of(
+    const struct reservation_reading *in,
+    const json_t *targets,
+    const struct lease *l,
+    struct bytes network)
+{
+    char key[CLIENT_IN_NETWORK_MAX];
+    const json_t *row = json_object_getn(targets, key, key_of(network, l->hw_address, key));
+
+    row = row != NULL ? row : json_object_getn(targets, key, key_of(network, l->client_key, key));
+
+    const struct reservation *r = &in->import->rows[json_integer_value(row)].value.value;
+
+    return row != NULL && (r->client_id.n == 0 || bytes_equal(r->client_id, l->client_key)) ? r
+                                                                                            : NULL;
+}
+
+static json_t *hit_json(const struct lease *l, const struct reservation *r)
+{
+    const struct lease_cell name = { .kind = LEASE_CELL_TEXT, .bytes = l->hostname };
+    char text[LEASE_CELL_TEXT_MAX];
+
+    return json_pack(
+        "{s:o, s:o, s:o}",
+        "address",
+        rows_address(l->address),
+        "to",
+        rows_address(r->address),
+        "hostname",
+        l->hostname.n == 0 ? json_null() : json_stringn(text, lease_cell_text(&name, text)));
+}
+
+/* Scans the lease cache, because the lease table has no index by MAC address. Returns JSON null if
+ * that is busy. */
+static json_t *moves_of(const struct reservation_reading *in)
+{
+    struct lease_cache *cache = in->request->leases;
+
+    if (lease_cache_enter(cache) != 0) {
+        return json_null();
+    }
+
+    json_t *targets = json_object(), *hits = json_array();
+    char key[CLIENT_IN_NETWORK_MAX];
+    struct lease l;
+
+    for (unsigned i = 0; i < in->call->n_items; i++) {
+        const struct call_item *item = &in->call->items[i];
+        const struct reservation *r = &in->import->rows[i].value.value;
+        const struct bytes client = r->hw_address.n > 0 ? r->hw_address : r->client_id;
+
+        if (item->is_wanted && item->network != NULL && client.n > 0 && !ip4_is_any(r->address)) {
+            const size_t n = key_of(bytes_of_text(item->network), client, key);
+
+            (void)json_object_setn_new_nocheck(targets, key, n, json_integer(i));
+        }
+    }
+    for (uint32_t slot = 0; json_object_size(targets) > 0 && slot < lease_cache_slots4(cache);
+         slot++) {
+        const bool is_bound = lease_cache_at(cache, slot, &l) && l.state == LEASE_BOUND &&
+                              l.expires_at.ms > lease_cache_time(cache).ms;
+        const struct reservation *r =
+            is_bound
+                ? target_of(in, targets, &l, lease_network(NULL, lease_cache_subnet(cache, &l)))
+                : NULL;
+
+        if (r != NULL && !ip4_equal(r->address, l.address)) {
+            (void)json_array_append_new(hits, hit_json(&l, r));
+        }
+    }
+    lease_cache_leave(cache);
+    json_decref(targets);
+    return hits;
+}
+
 /* --- the response --- */
 
 /* Returns a number that changes with what the file would overwrite. JavaScript can hold it. */
@@ -125,13 +282,12 @@ static void add_row(const struct reservation_reading *in, unsigned i, json_t *re
 {
     const struct reservation_import_row *w = &in->import->rows[i];
     const struct call_item *item = &in->call->items[i];
-    const struct single_reservation r = reservation_import_value(w);
 
     (void)json_object_set_new(result, "line", json_integer(w->line));
     (void)json_object_set_new(
-        result, "reservation", w->is_unreadable ? json_null() : reservation_to_json(&r));
+        result, "reservation", w->is_unreadable ? json_null() : reservation_to_json(&w->value));
     if (item->is_wanted && item->result.index > 0) {
-        (void)json_object_set_new(result, "id", json_sprintf("%016" PRIx64, w->row.id));
+        (void)json_object_set_new(result, "id", reservation_id_json(in->import->changes[i].new_id));
     }
     add_changes(in, i, result);
 }
@@ -153,8 +309,7 @@ static json_t *results_of(const struct reservation_reading *in)
         }
     }
     if (in->import->is_csv && input->is_dry_run && in->call->has_majority) {
-        (void)json_object_set_new(
-            all, "hits", reservation_import_moves(in->request->leases, in->call, in->import));
+        (void)json_object_set_new(all, "hits", moves_of(in));
         (void)json_object_set_new(all, "etag", json_integer((json_int_t)tag_of(in)));
     }
     if (in->import->is_csv) {
@@ -163,56 +318,98 @@ static json_t *results_of(const struct reservation_reading *in)
     return all;
 }
 
-/* Sets the error for an atomic import whose command failed. */
-static void refuse_all(const struct reservation_reading *in)
-{
-    const struct call *call = in->call;
-    enum outcome outcome = call->result.outcome;
+/* --- the change --- */
 
-    if (outcome == OUTCOME_UNSUPPORTED) {
-        http_problem(in->answer, MHD_HTTP_CONFLICT, call->detail, NULL);
-    } else if (
-        outcome == OUTCOME_TIMEOUT || outcome == OUTCOME_OVERLOADED ||
-        outcome == OUTCOME_REPEATED) {
-        http_problem(
-            in->answer,
-            MHD_HTTP_SERVICE_UNAVAILABLE,
-            "no result in time; either all is imported or nothing: import the same again",
-            NULL);
-    } else {
-        http_problem(
-            in->answer,
-            MHD_HTTP_CONFLICT,
-            "a lease, a reservation or the settings have changed meanwhile; nothing is imported: "
-            "import the same again to see which row is in the way",
-            results_of(in));
-    }
-}
-
-static void conclude(struct reservation_reading *in)
+static struct change_set set_of(const struct reservation_reading *in)
 {
+    const struct reservation_import *import = in->import;
     struct call *call = in->call;
-    bool is_one_command = call->kind == CALL_PROPOSE;
+    struct change_set set = { .changes = import->changes,
+                              .n = call->n_items,
+                              .is_prompt = call->is_prompt,
+                              .may_edit_file = import->may_edit_file,
+                              .is_edit_optional = !import->may_update,
+                              .may_split = !import->is_csv,
+                              .is_import = true,
+                              .import_file = call->import_file,
+                              .arena = &call->arena };
 
-    if (call->has_majority && call->result.outcome != OUTCOME_DONE &&
-        (is_one_command || call->result.outcome == OUTCOME_OVERLOADED)) {
-        refuse_all(in);
-        return;
-    }
-    if (call->has_majority && in->import->is_change_set && !reservation_import_change_all(in)) {
-        return;
-    }
+    for (unsigned i = 0; i < set.n; i++) {
+        const struct reservation_import_row *w = &import->rows[i];
 
-    uint64_t id = call->command.add_reservations.first_id; /* the others follow in order */
-
-    for (unsigned i = 0; is_one_command && i < call->n_items; i++) {
-        if (call->items[i].is_wanted) {
-            call->items[i].result = call->result;
-            in->import->rows[i].row.id = id++;
+        set.changes[i] = (struct reservation_change){ .value = &w->value,
+                                                      .line = w->line,
+                                                      .outcome = call->items[i].result.outcome };
+        if (import->may_update && w->change != NULL) {
+            set.changes[i].name.id = w->change->id;
+            set.changes[i].version = w->change->version;
+            set.settings_version = import->settings_version;
         }
     }
-    bulk_answer_results(in->answer, call, results_of(in));
+    return set;
 }
+
+/* Counts the refused rows, and marks the others. Returns whether those are to be applied. */
+static bool decide(struct call *call)
+{
+    ((struct bulk_input *)call->input)->n_refused = 0;
+    return bulk_decide(call);
+}
+
+/* Runs the rows that are not refused so far. Returns false with the answer filled in, or when out
+ * of memory. */
+static bool run(const struct reservation_reading *in, struct change_set *set, bool is_dry_run)
+{
+    struct call *call = in->call;
+
+    set->is_dry_run = is_dry_run;
+
+    json_t *result = change_set_run(in->request, in->answer, set);
+
+    if (result == NULL) {
+        return false;
+    }
+    call->result.index = set->is_applied ? (uint64_t)member_number(result, "index") : 0;
+    json_decref(result);
+    for (unsigned i = 0; i < set->n; i++) {
+        const struct reservation_change *c = &set->changes[i];
+        struct call_item *item = &call->items[i];
+        /* OUTCOME_STALE would say that the row exists already, and among mere additions
+         * OUTCOME_INVALID that it is unreadable. */
+        const bool is_conflict = c->outcome == OUTCOME_STALE ||
+                                 (c->outcome == OUTCOME_INVALID && set->settings_version == 0);
+
+        if (item->is_wanted) {
+            item->result.outcome = is_conflict ? OUTCOME_CONFLICT : c->outcome;
+            item->result.index = c->index;
+            item->detail = c->detail;
+        }
+    }
+    if (!set->is_applied) {
+        (void)decide(call);
+    }
+    return true;
+}
+
+static bool change_all(const struct reservation_reading *in)
+{
+    struct bulk_input *input = in->call->input;
+    struct change_set set = set_of(in);
+
+    if (!run(in, &set, !decide(in->call))) {
+        return false;
+    }
+    /* A row may need one that is left out, as in a swap. Then none is applied. */
+    if (input->is_partial && !set.is_dry_run && !set.is_applied && set.n_refused > 0) {
+        if (!run(in, &set, false)) {
+            return false;
+        }
+        input->is_partial = set.is_applied || set.n_refused == 0;
+    }
+    return true;
+}
+
+/* --- the request --- */
 
 /* With If-Match, a CSV file overwrites only what its dry run has shown. */
 static bool read_csv(struct reservation_reading *in, const char *type)
@@ -240,14 +437,12 @@ static bool read_request(struct reservation_reading *in)
 {
     const char *type = http_header(in->request, MHD_HTTP_HEADER_CONTENT_TYPE);
     struct arena *arena = &in->call->arena;
-    char author[HTTP_AUTHOR_MAX];
 
     in->import = arena_array(arena, 1, sizeof *in->import);
     if (in->import == NULL || in->problems == NULL || in->notes == NULL) {
         return false;
     }
     ((struct bulk_input *)in->call->input)->more = in->import;
-    in->import->author = arena_copy(arena, bytes_of_text(http_author(in->request, author)));
     in->import->is_csv = browser_is_type(type, "text/csv");
     if (!handler_read_flag(in->request, in->answer, "update", &in->import->may_update) ||
         !handler_read_flag(in->request, in->answer, "edit-settings", &in->import->may_edit_file)) {
@@ -273,14 +468,17 @@ void api_import_reservations(const struct http_request *request, struct http_ans
                                       .notes = json_array() };
 
     arena_init(&in.scratch);
+    (void)pthread_mutex_lock(&one_at_a_time);
     if (in.call != NULL && read_request(&in)) {
         in.call = handler_call(request, in.call, CALL_WAIT_MS, answer);
-        if (in.call != NULL) {
-            conclude(&in);
+        if (in.call != NULL && !in.call->arena.is_exhausted &&
+            (!in.call->has_majority || change_all(&in))) {
+            bulk_answer_results(answer, in.call, results_of(&in));
         }
     }
     (void)call_free(in.call);
     arena_deinit(&in.scratch);
     free(in.problems);
     json_decref(in.notes);
+    (void)pthread_mutex_unlock(&one_at_a_time);
 }

@@ -1,9 +1,8 @@
 #ifndef SERVER_ADMIN_RESERVATIONS_RESERVATION_IMPORT_H
 #define SERVER_ADMIN_RESERVATIONS_RESERVATION_IMPORT_H
 
-#include "server/config/settings_reservation.h"
 #include "server/manage/admin/common/bulk.h"
-#include "storage/settings/reservation_table.h"
+#include "server/manage/admin/reservations/change_set.h"
 
 /* The data of a reservation import, passed from the parser (HTTP thread) to the validation (loop
  * thread). */
@@ -17,25 +16,23 @@ struct reservation_import_change {
 
 /* One reservation of the request. Its outcome is in call->items, at the same index. */
 struct reservation_import_row {
-    struct operator_reservation row;
-    struct ip4_prefix subnet; /* for a reservation without an address */
-    const char *network;      /* required network; NULL: any */
-    unsigned line;            /* in a CSV file; else 0 */
-    bool is_ipv6_alone;
-    bool is_unreadable; /* the error is in its call_item */
-    bool is_same;       /* it says nothing new about a stored reservation */
+    struct single_reservation value;
+    struct bytes encoded; /* as it was read */
+    const char *network;  /* required network; NULL: any */
+    unsigned line;        /* in a CSV file; else 0 */
+    bool is_unreadable;   /* the error is in its call_item */
+    bool is_same;         /* it says nothing new about a stored reservation */
     const struct reservation_import_change *change; /* or NULL */
 };
 
 /* Stored in bulk_input.more. */
 struct reservation_import {
     struct reservation_import_row *rows;
-    struct bytes author;
-    uint64_t settings_version; /* with which a CSV file was compared */
+    struct reservation_change *changes; /* one for each row */
+    uint64_t settings_version;          /* with which a CSV file was compared */
     bool is_csv;
     bool may_update;    /* the rows that differ are applied */
     bool may_edit_file; /* also to settings that are kept in a file */
-    bool is_change_set; /* the task only completes the rows, and proposes nothing */
 };
 
 enum { RESERVATION_IMPORT_ROWS_MAX = 50000 }; /* of a CSV file */
@@ -69,26 +66,11 @@ bool reservation_import_refuse(struct reservation_reading *in, unsigned i, const
 bool reservation_import_set(
     struct reservation_reading *in, unsigned i, const struct single_reservation *r);
 
-struct single_reservation reservation_import_value(const struct reservation_import_row *w);
-
 /* Reads the body as a CSV file of the media @type, and compares its rows with the stored
  * reservations. Returns false with the answer filled in, or when out of memory. */
 bool reservation_import_read_csv(struct reservation_reading *in, const char *type);
 
-/* Judges the completed rows as one change set, and applies it unless this is a dry run or a row is
- * refused. Sets their outcomes. Returns false with the answer filled in, or when out of memory. */
-bool reservation_import_change_all(struct reservation_reading *in);
-
-/*
- * Validates the rows, and proposes them as one atomic command; the call then becomes a
- * CALL_PROPOSE. A JSON import falls back to one command per row if it is partial or too large, or
- * the feature level is too low.
- */
+/* Completes the rows, and sets the outcomes of those that are refused or there already. */
 extern const struct call_task reservation_import_task;
-
-/* Returns the clients that the valid rows of @call would move to another IPv4 address, as a JSON
- * array; JSON null if the lease cache is busy. On an HTTP thread, after the validation. */
-json_t *reservation_import_moves(
-    struct lease_cache *cache, const struct call *call, const struct reservation_import *import);
 
 #endif

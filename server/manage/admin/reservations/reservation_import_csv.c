@@ -2,16 +2,218 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/err.h"
+#include "base/memory.h"
 #include "base/printable.h"
 #include "base/utf8.h"
 #include "server/config/charset_choice.h"
 #include "server/config/read_file.h"
-#include "server/manage/admin/reservations/reservation_compare.h"
+#include "server/manage/admin/reservations/reservation_import.h"
+#include "server/manage/admin/reservations/reservation_match.h"
+#include "server/manage/admin/reservations/reservation_merge.h"
 
-/* Reads the CSV file of an import into its rows. */
+/* Reads the CSV file of an import into its rows, and compares them with the stored reservations. */
 
-enum { CHARSET_MAX = 64 };
+enum {
+    CHARSET_MAX = 64,
+    /* What the host needs for each row and byte of a file. The import takes half at most. */
+    MEMORY_PER_ROW = 10 * 1024,
+    MEMORY_PER_BYTE = 64,
+};
+
+/* --- the stored reservations --- */
+
+/* Decoded, it would take several times the memory. */
+struct stored {
+    uint64_t id, version;
+    struct bytes encoded;
+    bool is_ipv6_alone;
+};
+
+struct comparer {
+    struct reservation_reading *in;
+    struct reservation_csv csv;
+    struct arena arena; /* of `stored` */
+    struct stored *stored;
+    struct match_list entries; /* of `stored`, at the same index */
+    size_t max_stored, max_entries;
+    bool is_exhausted;
+};
+
+static void keep(void *data, const struct reservation_copy *r)
+{
+    struct comparer *c = data;
+
+    if (!ARRAY_RESERVE(c->stored, c->max_stored, c->entries.n + 1) ||
+        !ARRAY_RESERVE(c->entries.at, c->max_entries, c->entries.n + 1)) {
+        c->is_exhausted = true;
+        return;
+    }
+    c->stored[c->entries.n] = (struct stored){
+        r->id, r->version, arena_copy(&c->arena, r->encoded), r->single.is_ipv6_alone
+    };
+    c->entries.at[c->entries.n++] = match_entry_of_stored(&c->csv, &r->single);
+}
+
+/* --- a row with a partner --- */
+
+/* Returns true if the row @w has all of its partner, as most rows of an export do. */
+static bool is_copy(
+    const struct reservation_import_row *w, const struct match_entry *e, struct bytes encoded)
+{
+    const struct ip4_prefix subnet = w->value.subnet;
+
+    return bytes_equal(w->encoded, encoded) &&
+           (!ip4_is_any(w->value.value.address) ||
+            (ip4_equal(subnet.network, e->subnet.network) && subnet.length == e->subnet.length));
+}
+
+/* Sets change->after, and whether it differs. Returns like reservation_from_json(). */
+static int merge(
+    struct comparer *c, unsigned i, json_t *fields, struct reservation_import_change *change)
+{
+    struct reservation_import_row *w = &c->in->import->rows[i];
+    json_t *keys =
+        reservation_merge(&c->csv, &change->before, fields) ? reservation_csv_keys(fields) : NULL;
+    const int r =
+        keys == NULL ? ERR_NOMEM : reservation_import_parse(c->in, i, keys, &change->after);
+    json_t *differences = r != 0 ? NULL : reservation_differences(&change->before, &change->after);
+    const bool is_compared = differences != NULL;
+
+    w->is_same = is_compared && json_array_size(differences) == 0;
+    json_decref(keys);
+    json_decref(differences);
+    return r != 0 || is_compared ? r : ERR_NOMEM;
+}
+
+/* Returns false when out of memory. */
+static bool compare_row(struct comparer *c, unsigned i, const struct match_entry *e, json_t *fields)
+{
+    struct reservation_reading *in = c->in;
+    struct reservation_import_row *w = &in->import->rows[i];
+    const struct stored *s = &c->stored[e - c->entries.at];
+    struct arena *arena = &in->call->arena;
+
+    if (is_copy(w, e, s->encoded)) {
+        w->is_same = true;
+        return true;
+    }
+
+    struct reservation_import_change change = {
+        .id = s->id,
+        .version = s->version,
+        .stored = arena_copy(arena, s->encoded),
+        .before = { .subnet = e->subnet, .is_ipv6_alone = s->is_ipv6_alone },
+    };
+    const int r = reservation_decode(change.stored, arena, &change.before.value) != 0
+                      ? ERR_NOMEM
+                      : merge(c, i, fields, &change);
+    struct bytes encoded;
+
+    if (r != 0) {
+        return r > 0 && reservation_import_refuse(in, i, reservation_import_error(in));
+    }
+    if ((w->is_same || in->import->may_update) && !reservation_import_set(in, i, &change.after)) {
+        return false;
+    }
+    if (w->is_same) {
+        return true;
+    }
+    if (reservation_encode(&change.after.value, arena, &encoded) != 0 ||
+        reservation_decode(encoded, arena, &change.after.value) != 0) {
+        return false;
+    }
+    w->change = (const void *)arena_copy(arena, bytes_of(&change, sizeof change)).at;
+    return w->change != NULL;
+}
+
+/* --- a row without one --- */
+
+/* Returns why the row cannot be taken for a new reservation, or NULL. */
+static const char *doubt_of(const struct comparer *c, unsigned i, const struct match_entry *row)
+{
+    const bool is_global = c->in->import->rows[i].value.value.is_global;
+
+    if (row->is_ambiguous && (c->in->import->may_update || is_global)) {
+        return "several reservations are of this client; give the address, the subnet or all "
+               "identifiers of the one that you mean";
+    }
+    if (row->scope == MATCH_ANY && reservation_csv_has_column(&c->csv, "address") &&
+        !reservation_csv_has_column(&c->csv, "subnet")) {
+        return "a reservation without an address needs a column \"subnet\", with its subnet or "
+               "\"" RESERVATION_CSV_EVERYWHERE "\"";
+    }
+    return NULL;
+}
+
+/* --- all rows --- */
+
+static bool compare_rows(struct comparer *c, struct match_list rows)
+{
+    struct reservation_csv_row row;
+    bool is_good = true;
+
+    for (unsigned i = 0; is_good && i < rows.n && reservation_csv_next(&c->csv, &row); i++) {
+        if (rows.at[i].partner != NULL) {
+            is_good = compare_row(c, i, rows.at[i].partner, row.fields);
+        } else if (!c->in->import->rows[i].is_unreadable) {
+            const char *doubt = doubt_of(c, i, &rows.at[i]);
+
+            is_good = doubt == NULL || reservation_import_refuse(c->in, i, doubt);
+        }
+        json_decref(row.fields);
+        json_decref(row.fault);
+    }
+    return is_good;
+}
+
+/* Who has deleted rows from an export may expect their reservations to go. */
+static void note_absent(const struct comparer *c)
+{
+    size_t n = 0;
+
+    for (size_t i = 0; i < c->entries.n; i++) {
+        n += c->entries.at[i].partner == NULL;
+    }
+    for (unsigned i = 0; i < c->in->call->n_items; i++) {
+        n = c->in->import->rows[i].is_unreadable ? 0 : n; /* it may be the row of one of them */
+    }
+    if (n > 0 && reservation_csv_is_export(&c->csv)) {
+        (void)json_array_append_new(
+            c->in->notes,
+            json_sprintf(
+                "the file has no row for %zu reservation%s; an import removes none",
+                n,
+                n == 1 ? "" : "s"));
+    }
+}
+
+/* Each row is new, the same, or a change. @csv is at the first, and @rows has an entry for each. */
+static bool compare_all(
+    struct reservation_reading *in, const struct reservation_csv *csv, struct match_list rows)
+{
+    struct comparer c = { .in = in, .csv = *csv };
+    struct reservation_scan scan = { .visit = keep, .data = &c };
+
+    arena_init(&c.arena);
+
+    const bool is_good = ARRAY_RESERVE(c.entries.at, c.max_entries, 1) &&
+                         reservations_scan(in->request, in->answer, &scan, SIZE_MAX) &&
+                         !c.is_exhausted && !c.arena.is_exhausted &&
+                         match_pair(csv, rows, c.entries) && compare_rows(&c, rows);
+
+    if (is_good) {
+        note_absent(&c);
+        in->import->settings_version = scan.version;
+    }
+    arena_deinit(&c.arena);
+    free(c.stored);
+    free(c.entries.at);
+    return is_good;
+}
+
+/* --- the file --- */
 
 static bool refuse_file(struct reservation_reading *in, json_t *why_take)
 {
@@ -85,6 +287,18 @@ static bool read_table(struct reservation_reading *in, struct bytes text)
         return refuse_file(in, fault);
     }
 
+    const uint64_t needed = (uint64_t)n * MEMORY_PER_ROW + (uint64_t)text.n * MEMORY_PER_BYTE;
+
+    if (needed > memory_size()) {
+        http_problemf(
+            in->answer,
+            MHD_HTTP_CONTENT_TOO_LARGE,
+            "this node has memory for about %llu such rows, and the file has %zu; split it",
+            (unsigned long long)(n * memory_size() / needed),
+            n);
+        return false;
+    }
+
     struct reservation_csv csv = start;
     struct reservation_csv_row row;
     const struct match_list entries = { calloc(n + 1, sizeof *entries.at), n };
@@ -95,7 +309,7 @@ static bool read_table(struct reservation_reading *in, struct bytes text)
         json_decref(row.fields);
         json_decref(row.fault);
     }
-    is_read = is_read && reservation_compare(in, &start, entries);
+    is_read = is_read && compare_all(in, &start, entries);
     free(entries.at);
     return is_read;
 }

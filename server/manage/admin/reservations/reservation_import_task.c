@@ -1,21 +1,15 @@
-#include <stdio.h>
 #include <string.h>
 
-#include "server/manage/admin/common/change.h"
 #include "server/manage/admin/reservations/reservation_import.h"
 #include "server/manage/admin/reservations/reservation_json.h"
-#include "server/manage/admin/reservations/reservation_task.h"
 #include "storage/settings/reservation6_check.h"
-#include "storage/settings/reservation_batch.h"
 
-/* Validates the reservations of an import on the loop thread, and builds their commands. */
+/* Finds the networks of an import's rows on the loop thread, and those that are there already. */
 
 static struct reservation_import *import_of(const struct call *call)
 {
     return ((const struct bulk_input *)call->input)->more;
 }
-
-/* --- each row alone --- */
 
 /* Returns the existing reservation of the same client in the same scope, or NULL. */
 static const struct reservation *find_like(
@@ -88,237 +82,71 @@ static bool is_there(
     return true;
 }
 
-/* Determines the row's network, and encodes it. Returns NULL, or an error message. */
+/* Determines the network of @w, and makes @row of it. Returns NULL, or an error message. */
 static const char *complete(
     const struct network_map *map,
     struct arena *arena,
     struct reservation_import_row *w,
-    struct call_item *item)
+    struct operator_reservation *row)
 {
-    const char *why = NULL;
+    struct reservation *r = &w->value.value;
 
-    if (w->network != NULL &&
-        (w->change == NULL ? &w->row.value : &w->change->after.value)->is_global) {
+    if (w->network != NULL && (w->change == NULL ? r : &w->change->after.value)->is_global) {
         return "a reservation without an address needs its \"subnet\", or no network to hold "
                "everywhere";
     }
-    if (w->is_ipv6_alone) {
-        why = reservation_find_network(&w->row.value, map, arena);
-    }
-    if (why != NULL) {
-        return why;
-    }
-    if (reservation_encode(&w->row.value, arena, &w->row.encoded) != 0 ||
-        w->row.encoded.n > RESERVATION_ENCODED_MAX) {
+
+    const char *why = w->value.is_ipv6_alone ? reservation_find_network(r, map, arena) : NULL;
+
+    *row = (struct operator_reservation){ .subnet_id = w->value.subnet.network.value, .value = *r };
+    if (why == NULL && (reservation_encode(r, arena, &row->encoded) != 0 ||
+                        row->encoded.n > RESERVATION_ENCODED_MAX)) {
         return "the reservation and its options are too long";
     }
-
-    const struct network *network = operator_reservation_network(map, &w->row);
-
-    item->network =
-        network == NULL
-            ? NULL
-            : bulk_sentence(arena, "%.*s", (int)network->name.n, (const char *)network->name.at);
-    if (w->network != NULL && item->network != NULL && strcmp(w->network, item->network) != 0) {
-        return bulk_sentence(
-            arena, "the address is of network %.64s, not of %.64s", item->network, w->network);
-    }
-    return NULL;
+    return why;
 }
 
-/* Returns the outcome of a completed row, or OUTCOME_DONE if that depends on the other rows. */
-static enum outcome judge_alone(const struct network_map *map, struct call *call, unsigned i)
+/* Returns the outcome of row @i, or OUTCOME_DONE if the change set is to judge it. */
+static enum outcome judge(const struct network_map *map, struct call *call, unsigned i)
 {
     const struct reservation_import *import = import_of(call);
-    const struct reservation_import_row *w = &import->rows[i];
+    struct reservation_import_row *w = &import->rows[i];
+    struct call_item *item = &call->items[i];
+    struct operator_reservation row;
 
+    item->detail = w->is_unreadable ? item->detail : complete(map, &call->arena, w, &row);
+    if (w->is_unreadable || item->detail != NULL) {
+        return OUTCOME_INVALID;
+    }
+
+    const struct network *n = operator_reservation_network(map, &row);
+
+    item->network =
+        n == NULL ? NULL
+                  : bulk_sentence(&call->arena, "%.*s", (int)n->name.n, (const char *)n->name.at);
+    if (w->network != NULL && item->network != NULL && strcmp(w->network, item->network) != 0) {
+        item->detail = bulk_sentence(
+            &call->arena,
+            "the address is of network %.64s, not of %.64s",
+            item->network,
+            w->network);
+        return OUTCOME_INVALID;
+    }
     if (w->is_same || import->may_update) {
         return w->is_same ? OUTCOME_STALE : OUTCOME_DONE;
     }
-    if (w->change != NULL && w->row.value.is_global) {
+    if (w->change != NULL && row.value.is_global) {
         return OUTCOME_CONFLICT; /* it may be a row that only leaves its subnet unsaid */
     }
-    if (is_there(map, &w->row, &call->items[i])) {
-        return OUTCOME_STALE;
-    }
-    return w->change != NULL && import->is_change_set ? OUTCOME_CONFLICT : OUTCOME_DONE;
-}
-
-/* --- all rows together --- */
-
-/* The new rows, for a trial run. Their IDs are consecutive. */
-struct trial {
-    struct call *call;
-    const struct wall *wall;
-    struct operator_reservation *rows;
-    unsigned *items; /* the index of each in the request */
-    unsigned n;
-};
-
-/* Returns the message for a conflict with @rival, another row of the same request. */
-static const char *explain_rival(
-    struct arena *arena, const struct reservation_import_row *rival, enum reservation_fault fault)
-{
-    char who[32] = "this request";
-    char address[IP4_TEXT_MAX];
-
-    if (rival->line > 0) {
-        (void)snprintf(who, sizeof who, "line %u", rival->line);
-    }
-    if (fault == RESERVATION_ADDRESS_RESERVED) {
-        return bulk_sentence(arena, "%s reserves the same address already", who);
-    }
-    return bulk_sentence(
-        arena,
-        "%s reserves %s for the same client",
-        who,
-        ip4_is_any(rival->row.value.address) ? "something else"
-                                             : ip4_format(rival->row.value.address, address));
-}
-
-static void take_verdict(void *data, unsigned row, const struct reservation_verdict *verdict)
-{
-    const struct trial *t = data;
-    struct call_item *item = &t->call->items[t->items[row]];
-    uint64_t rival = verdict->other_id - t->rows[0].id;
-    char detail[CALL_DETAIL_MAX];
-
-    if (verdict->fault == RESERVATION_FITS) {
-        return;
-    }
-    item->result.outcome = OUTCOME_CONFLICT;
-    if (rival < t->n) {
-        item->detail = explain_rival(
-            &t->call->arena, &import_of(t->call)->rows[t->items[rival]], verdict->fault);
-    } else {
-        struct reservation_verdict shown = *verdict;
-
-        shown.lease.held_until = wall_of(t->wall, shown.lease.held_until);
-        (void)change_explain_verdict(&t->rows[row], &shown, detail);
-        item->detail = bulk_sentence(&t->call->arena, "%s", detail);
-    }
-}
-
-static uint64_t new_first_id(void)
-{
-    return 1 + reservation_new_id() % (INT64_MAX - ADD_RESERVATIONS_MAX);
-}
-
-/* Sets the outcome that each item would have now. Returns false when out of memory. */
-static bool validate(struct call *call, const struct admin_sources *sources)
-{
-    const struct network_map *map = store_map(sources->store);
-    uint64_t first_id = new_first_id();
-    struct trial t = { .call = call,
-                       .wall = store_wall(sources->store),
-                       .rows = arena_array(&call->arena, call->n_items, sizeof *t.rows),
-                       .items = arena_array(&call->arena, call->n_items, sizeof *t.items) };
-
-    for (unsigned i = 0; i < call->n_items && t.rows != NULL && t.items != NULL; i++) {
-        struct reservation_import_row *w = &import_of(call)->rows[i];
-        struct call_item *item = &call->items[i];
-
-        item->detail = w->is_unreadable ? item->detail : complete(map, &call->arena, w, item);
-        item->result.outcome =
-            w->is_unreadable || item->detail != NULL ? OUTCOME_INVALID : judge_alone(map, call, i);
-        if (item->result.outcome == OUTCOME_DONE && !import_of(call)->is_change_set) {
-            w->row.id = first_id + t.n;
-            t.items[t.n] = i;
-            t.rows[t.n++] = w->row;
-        }
-    }
-
-    const struct reservation_batch batch = { t.rows, t.n, take_verdict, &t, NULL };
-    struct instant now = replica_cluster_time(sources->replica);
-
-    return !call->arena.is_exhausted && store_try_reservations(sources->store, &batch, now) == 0;
-}
-
-/* --- the commands --- */
-
-/* Builds one command with all valid rows. Returns false if they do not fit. */
-static bool pack(struct call *call)
-{
-    const struct reservation_import *import = import_of(call);
-    uint8_t *buffer = arena_alloc(&call->arena, ADD_RESERVATIONS_ENCODED_MAX);
-    struct writer rows = writer_of(buffer, buffer == NULL ? 0 : ADD_RESERVATIONS_ENCODED_MAX);
-
-    for (unsigned i = 0; i < call->n_items; i++) {
-        const struct operator_reservation *row = &import->rows[i].row;
-
-        if (call->items[i].result.outcome != OUTCOME_DONE) {
-            continue;
-        }
-        added_reservation_write(&rows, (struct added_reservation){ row->subnet_id, row->encoded });
-        if (rows.overrun && import->is_csv) {
-            call->items[i].result.outcome = OUTCOME_LIMITED;
-            call->items[i].detail = "one import takes 1 MiB of new reservations; split the file";
-        }
-    }
-    call->command = (struct command){
-        .kind = COMMAND_ADD_RESERVATIONS,
-        .add_reservations = { new_first_id(), writer_done(&rows), import->author },
-    };
-    return !rows.overrun;
-}
-
-/* Builds one command per row, for a JSON import that is partial or too large, or if the feature
- * level is too low. */
-static void make_single_commands(struct call *call)
-{
-    const struct reservation_import *import = import_of(call);
-
-    for (unsigned i = 0; i < call->n_items; i++) {
-        const struct operator_reservation *row = &import->rows[i].row;
-
-        call->items[i].command = (struct command){
-            .kind = COMMAND_PUT_RESERVATION,
-            .put_reservation = { .id = row->id,
-                                .reservation = row->encoded,
-                                .author = import->author,
-                                .subnet_id = row->subnet_id },
-        };
-    }
+    return is_there(map, &row, item) ? OUTCOME_STALE : OUTCOME_DONE;
 }
 
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
-    const struct bulk_input *input = call->input;
-    bool is_csv = import_of(call)->is_csv;
-
-    if (!validate(call, sources)) {
-        call->result.outcome = OUTCOME_OVERLOADED;
-        return false;
+    for (unsigned i = 0; i < call->n_items; i++) {
+        call->items[i].result.outcome = judge(store_map(sources->store), call, i);
     }
-    if (import_of(call)->is_change_set) {
-        return false;
-    }
-
-    bool is_packed = pack(call);
-
-    if (is_csv && !is_packed) {
-        is_packed = pack(call); /* without the rows that did not fit */
-    }
-    if (!bulk_decide(call)) {
-        return false;
-    }
-    if (is_csv ||
-        (is_packed && !input->is_partial && store_has(sources->store, FEATURE_ADD_RESERVATIONS))) {
-        call->kind = CALL_PROPOSE;
-    } else {
-        make_single_commands(call);
-    }
-    return true;
+    return false;
 }
 
-/* The state has changed since the validation: validates again to find the rows that now
- * conflict. */
-static void explain(struct call *call, const struct admin_sources *sources)
-{
-    if (call->kind == CALL_PROPOSE && validate(call, sources)) {
-        ((struct bulk_input *)call->input)->n_refused = 0;
-        (void)bulk_decide(call);
-    }
-}
-
-const struct call_task reservation_import_task = { prepare, explain };
+const struct call_task reservation_import_task = { prepare, NULL };

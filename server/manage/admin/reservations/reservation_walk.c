@@ -1,8 +1,49 @@
 #include "server/manage/admin/reservations/reservation_walk.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
 #include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/leases/address.h"
 #include "storage/settings/network6.h"
 #include "storage/settings/reservation_id.h"
+#include "storage/settings/reservation_rules.h"
+
+bool reservation_name_parse(const char *text, struct reservation_name *ret_name)
+{
+    struct reservation_name name = { .id = 0 };
+    struct lease_address a;
+
+    if (strlen(text) == 16 && strspn(text, "0123456789abcdef") == 16) {
+        name.id = strtoull(text, NULL, 16);
+        if (name.id == 0 || name.id > INT64_MAX) {
+            return false;
+        }
+    } else if (lease_address_parse(text, &a) && (lease_address_is_v6(&a) || !ip4_is_any(a.v4))) {
+        name.address = a.v4;
+        name.v6 = a.v6;
+    } else {
+        return false;
+    }
+    *ret_name = name;
+    return true;
+}
+
+uint64_t reservation_new_id(void)
+{
+    uint64_t id = 0;
+
+    while (getrandom(&id, sizeof id, 0) != (ssize_t)sizeof id) {
+    }
+    return 1 + id % ((uint64_t)INT64_MAX - UINT32_MAX - 1);
+}
+
+json_t *reservation_id_json(uint64_t id)
+{
+    return json_sprintf("%016" PRIx64, id);
+}
 
 /* --- on the loop thread --- */
 
@@ -131,37 +172,70 @@ struct placed_reservation reservation_place_in_settings(
     return p;
 }
 
-/* --- copies for an HTTP thread --- */
+/* Finds the reservation of exactly this address or prefix. */
+static const struct reservation *find_v6(const struct network_map *map, struct prefix6 v6)
+{
+    const struct reservation *r = network6_reservation_of(map, v6);
 
-enum { COPIES_PER_CALL = 256 }; /* so that clients do not wait for the loop */
+    return r != NULL && (v6.length == IP6_BITS || reservation_has_prefix(r, v6)) ? r : NULL;
+}
+
+struct placed_reservation reservation_find(
+    const struct network_map *map, const struct reservation_name *name)
+{
+    const struct reservation_table *kept = operator_reservations(map);
+    const struct operator_reservation *row = NULL;
+    const struct reservation *r = NULL;
+
+    if (name->id != 0) {
+        row = reservation_table_find(kept, name->id);
+    } else if (name->v6.length > 0) {
+        r = find_v6(map, name->v6);
+        row = r == NULL ? NULL : reservation_table_row6(kept, r);
+    } else if (!ip4_is_any(name->address)) {
+        r = network_map_reservation_of_address(map, name->address);
+        row = reservation_table_of_address(kept, name->address);
+    }
+    return row != NULL ? reservation_place(map, row)
+           : r != NULL ? reservation_place_in_settings(map, r)
+                       : (struct placed_reservation){ .value = NULL };
+}
+
+const char *reservation_find_network(
+    struct reservation *r, const struct network_map *map, struct arena *arena)
+{
+    const struct network *n = r->network.n > 0 ? NULL : reservation6_network(map, r);
+
+    if (n != NULL) {
+        r->network = arena_copy(arena, n->name);
+    }
+    return r->network.n > 0 ? NULL
+           : network_map_has_ipv6(map)
+               ? "no subnet or pool of the settings tells the network of this reservation; name "
+                 "its network"
+               : "no network of the settings has IPv6; add the key ipv6 there first";
+}
+
+/* --- copies for an HTTP thread --- */
 
 struct copies {
     struct reservation_cursor cursor;
     uint64_t version;
     size_t n, max;
-
-    struct {
-        uint64_t id, view_id, version;
-        struct ip4_prefix subnet;
-        bool is_ipv6_alone;
-        struct bytes encoded;
-    } at[COPIES_PER_CALL];
+    struct reservation_copy *at; /* in the call's arena; still to be decoded */
 };
 
 static bool copy_one(void *data, const struct placed_reservation *p)
 {
     struct call *call = data;
     struct copies *c = call->input;
-    const struct single_reservation single = reservation_single(p);
+    struct reservation_copy *r = &c->at[c->n];
 
-    c->at[c->n].id = p->row == NULL ? 0 : p->row->id;
-    c->at[c->n].view_id = reservation_view_id(p);
-    c->at[c->n].version = p->row == NULL ? 0 : p->row->version;
-    c->at[c->n].subnet = single.subnet;
-    c->at[c->n].is_ipv6_alone = single.is_ipv6_alone;
-    if (reservation_encode(&single.value, &call->arena, &c->at[c->n].encoded) != 0) {
-        call->arena.is_exhausted = true;
-    }
+    *r = (struct reservation_copy){ .id = reservation_view_id(p),
+                                    .version = p->row == NULL ? 0 : p->row->version,
+                                    .single = reservation_single(p) };
+    call->arena.is_exhausted |=
+        reservation_encode(&r->single.value, &call->arena, &r->encoded) != 0;
     return ++c->n < c->max;
 }
 
@@ -171,32 +245,11 @@ static bool copy_batch(struct call *call, const struct admin_sources *sources)
     struct copies *c = call->input;
 
     c->version = network_map_version(map);
-    reservations_walk(map, &c->cursor, copy_one, call);
-    return false;
-}
-
-static bool visit_copies(const struct reservation_scan *scan, const struct copies *c)
-{
-    struct arena arena;
-    bool is_good = true;
-
-    arena_init(&arena);
-    for (size_t i = 0; i < c->n && is_good; i++) {
-        struct reservation_copy r = {
-            .id = c->at[i].id,
-            .view_id = c->at[i].view_id,
-            .version = c->at[i].version,
-            .single = { .subnet = c->at[i].subnet, .is_ipv6_alone = c->at[i].is_ipv6_alone },
-            .encoded = c->at[i].encoded,
-        };
-
-        is_good = reservation_decode(r.encoded, &arena, &r.single.value) == 0;
-        if (is_good) {
-            scan->visit(scan->data, &r);
-        }
+    c->at = arena_alloc(&call->arena, c->max * sizeof *c->at);
+    if (c->at != NULL) {
+        reservations_walk(map, &c->cursor, copy_one, call);
     }
-    arena_deinit(&arena);
-    return is_good;
+    return false;
 }
 
 bool reservations_scan(
@@ -210,7 +263,9 @@ bool reservations_scan(
 
     while (is_good && limit > 0 && scan->cursor.source < RESERVATIONS_END) {
         const struct copies wanted = { .cursor = scan->cursor,
-                                       .max = limit < COPIES_PER_CALL ? limit : COPIES_PER_CALL };
+                                       .max = limit < RESERVATION_COPIES_MAX
+                                                  ? limit
+                                                  : RESERVATION_COPIES_MAX };
         struct call *call = handler_read(request, &task, &wanted, sizeof wanted, answer);
 
         if (call == NULL) {
@@ -228,7 +283,13 @@ bool reservations_scan(
                 "the settings have changed meanwhile; start again",
                 NULL);
         }
-        is_good = !is_outdated && visit_copies(scan, c);
+        is_good = !is_outdated;
+        for (struct reservation_copy *r = c->at; is_good && r < c->at + c->n; r++) {
+            is_good = reservation_decode(r->encoded, &call->arena, &r->single.value) == 0;
+            if (is_good) {
+                scan->visit(scan->data, r);
+            }
+        }
         scan->cursor = c->cursor;
         scan->version = scan->version == 0 ? c->version : scan->version;
         limit -= c->n;

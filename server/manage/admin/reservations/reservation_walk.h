@@ -5,8 +5,8 @@
 #include "server/manage/admin/common/handler.h"
 
 /*
- * Iterates over all reservations exactly as they are stored: those of the settings, and then those
- * that were added by command.
+ * Finds reservations, and iterates over all exactly as they are stored: those of the settings, and
+ * then those that were added by command.
  *
  * An added reservation keeps its place, so a walk in several steps misses none that exists
  * throughout. A place among those of the settings is valid for one version of them.
@@ -18,6 +18,22 @@ struct reservation_cursor {
     uint32_t source; /* enum reservation_source */
     uint32_t from;
 };
+
+/* A reservation's id or address, as in a URL path. */
+struct reservation_name {
+    uint64_t id; /* as in the view `reservations`; 0: named by address */
+    struct ip4 address;
+    struct prefix6 v6; /* replaces `address` unless its length is 0 */
+};
+
+/* Parses an id of 16 hex digits, an address, or a prefix like 2001:db8::_48. Returns false if @text
+ * is invalid. */
+bool reservation_name_parse(const char *text, struct reservation_name *ret_name);
+
+/* Returns a random id, never 0. The next 2^32 numbers are valid ids too. */
+uint64_t reservation_new_id(void);
+
+json_t *reservation_id_json(uint64_t id);
 
 /* --- on the loop thread --- */
 
@@ -43,6 +59,15 @@ uint64_t reservation_view_id(const struct placed_reservation *p);
 struct placed_reservation reservation_place_in_settings(
     const struct network_map *map, const struct reservation *value);
 
+/* Returns the reservation of an address or the row of an id; else one without a value. */
+struct placed_reservation reservation_find(
+    const struct network_map *map, const struct reservation_name *name);
+
+/* Sets the network of the IPv6-only reservation @r, unless it has one. The name is copied into
+ * @arena. Returns NULL, or an error message. */
+const char *reservation_find_network(
+    struct reservation *r, const struct network_map *map, struct arena *arena);
+
 /* Calls @visit for the reservations from @cursor on, until it returns false, and advances @cursor
  * beyond the last one visited. */
 void reservations_walk(
@@ -53,9 +78,10 @@ void reservations_walk(
 
 /* --- on an HTTP thread --- */
 
+enum { RESERVATION_COPIES_MAX = 256 }; /* at a time, so that clients do not wait for the loop */
+
 struct reservation_copy {
-    uint64_t id;      /* 0: it is in the settings */
-    uint64_t view_id; /* as in the view `reservations` */
+    uint64_t id;      /* as in the view `reservations` */
     uint64_t version; /* likewise, but 0 in the settings: the scan has their version */
     struct single_reservation single;
     struct bytes encoded; /* of single.value */

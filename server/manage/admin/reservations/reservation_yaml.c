@@ -7,37 +7,11 @@
 #include "base/reader.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp/option.h"
-#include "server/config/yaml_out.h"
 #include "server/manage/admin/reservations/reservation_json.h"
+#include "server/services/json/as_yaml.h"
 #include "storage/settings/client_identity.h"
 
 /* --- values --- */
-
-static void write_value(struct yaml_out *y, json_t *value)
-{
-    const char *key = NULL;
-    json_t *member = NULL;
-    char number[24];
-
-    if (json_is_object(value)) {
-        yaml_out_map(y, YAML_OUT_FLOW);
-        json_object_foreach(value, key, member)
-        {
-            yaml_out_text(y, key);
-            write_value(y, member);
-        }
-        yaml_out_map_end(y);
-    } else if (json_is_array(value)) {
-        yaml_out_list(y, YAML_OUT_FLOW);
-        for (size_t i = 0; i < json_array_size(value); i++) {
-            write_value(y, json_array_get(value, i));
-        }
-        yaml_out_list_end(y);
-    } else {
-        (void)snprintf(number, sizeof number, "%lld", (long long)json_integer_value(value));
-        yaml_out_text(y, json_is_integer(value) ? number : json_string_value(value));
-    }
-}
 
 /* Returns a malloc()ed line, or NULL. It is written as the item of a list, because a text alone
  * would be followed by the mark for the end of a document. */
@@ -48,7 +22,7 @@ static char *line_of(json_t *value)
 
     if (y != NULL) {
         yaml_out_list(y, YAML_OUT_FLOW);
-        write_value(y, value);
+        as_yaml_write(y, value);
         yaml_out_list_end(y);
         list = yaml_out_end(y);
     }

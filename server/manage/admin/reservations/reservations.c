@@ -4,16 +4,112 @@
 #include <string.h>
 
 #include "base/err.h"
-#include "base/own.h"
-#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/manage/admin/reservations/change_set.h"
 #include "server/manage/admin/reservations/reservation_json.h"
-#include "server/manage/admin/reservations/reservation_task.h"
+#include "server/services/json/member.h"
 
-/* The handlers of /v1/reservations. A change of one row works at every feature level, so only that
- * of the settings is made by a change set. */
+/* The handlers of /v1/reservations. */
+
+static const char none[] = "there is no such reservation";
+
+/* --- the list --- */
+
+/* The lease columns by which a reservation is matched, in order of preference. An IPv4 reservation
+ * by DUID alone is matched by its address. */
+static const struct mark {
+    const char *name;
+    enum lease_column column;
+} marks[] = {
+    { "hw_address",    LEASE_COLUMN_HW_ADDRESS    },
+    { "client_id",     LEASE_COLUMN_CLIENT_ID     },
+    { "circuit_id",    LEASE_COLUMN_CIRCUIT_ID    },
+    { "remote_id",     LEASE_COLUMN_REMOTE_ID     },
+    { "address",       LEASE_COLUMN_ADDRESS       },
+    { "duid",          LEASE_COLUMN_DUID          },
+    { "interface_id",  LEASE_COLUMN_INTERFACE_ID  },
+    { "subscriber_id", LEASE_COLUMN_SUBSCRIBER_ID },
+};
+
+static const struct mark *mark_of(const json_t *row)
+{
+    unsigned i = 0;
+
+    while (i + 1 < ARRAY_LENGTH(marks) && !json_is_string(json_object_get(row, marks[i].name))) {
+        i++;
+    }
+    return &marks[i];
+}
+
+static const char *value_of(const json_t *row)
+{
+    return json_string_value(json_object_get(row, mark_of(row)->name));
+}
+
+/* For each column, a map from the wanted values to the last renewal of a lease with that value; 0:
+ * never. */
+struct wanted {
+    json_t *seen[ARRAY_LENGTH(marks)];
+};
+
+static void record_sighting(struct wanted *w, const struct lease *l, const struct lease_v6 *v6)
+{
+    char text[LEASE_CELL_TEXT_MAX];
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(marks); i++) {
+        if (json_object_size(w->seen[i]) > 0) {
+            struct lease_cell cell = lease_cell_of(marks[i].column, l, v6, NULL);
+
+            (void)lease_cell_text(&cell, text);
+
+            json_t *at = json_object_get(w->seen[i], text);
+
+            if (at != NULL && json_integer_value(at) < l->renewed_at.ms) {
+                (void)json_integer_set(at, l->renewed_at.ms);
+            }
+        }
+    }
+}
+
+static void add_sightings(const struct lease_cache *cache, json_t *rows)
+{
+    struct wanted w = { .seen = { NULL } };
+    size_t i = 0;
+    json_t *row = NULL;
+    struct lease l;
+
+    for (unsigned k = 0; k < ARRAY_LENGTH(marks); k++) {
+        w.seen[k] = json_object();
+    }
+    json_array_foreach(rows, i, row)
+    {
+        if (value_of(row) != NULL) {
+            (void)json_object_set_new(w.seen[mark_of(row) - marks], value_of(row), json_integer(0));
+        }
+    }
+    for (uint32_t slot = 0; slot < lease_cache_slots(cache); slot++) {
+        if (lease_cache_at(cache, slot, &l)) {
+            record_sighting(&w, &l, lease_cache_v6(cache, slot));
+        }
+    }
+    json_array_foreach(rows, i, row)
+    {
+        const json_t *at = value_of(row) == NULL
+                               ? NULL
+                               : json_object_get(w.seen[mark_of(row) - marks], value_of(row));
+        char text[INSTANT_TEXT_MAX];
+        struct instant t = { json_integer_value(at) };
+
+        (void)json_object_set_new(
+            row, "seen_at", t.ms == 0 ? json_null() : json_string(instant_format(t, text)));
+        oui_add(row);
+    }
+    for (unsigned k = 0; k < ARRAY_LENGTH(marks); k++) {
+        json_decref(w.seen[k]);
+    }
+}
 
 /* Adds `seen_at` and the vendor to the page. Its JSON tree is many times larger than the text, so
  * it is built under the cache's lock, for one request at a time. */
@@ -31,7 +127,7 @@ static void add_seen(const struct http_request *request, struct http_answer *ans
     }
     page = json_loads(text, 0, NULL);
     free(text);
-    reservations_add_seen(request->leases, json_object_get(page, "reservations"));
+    add_sightings(request->leases, json_object_get(page, "reservations"));
     http_answer_json(answer, MHD_HTTP_OK, page);
     lease_cache_leave(request->leases);
 }
@@ -61,6 +157,8 @@ void api_list_reservations(const struct http_request *request, struct http_answe
     }
 }
 
+/* --- one reservation --- */
+
 /* Parses the ID or address in the path. Returns false, with 400 in @answer, if it is invalid. */
 static bool read_name(
     const struct http_request *request, struct http_answer *answer, struct reservation_name *ret)
@@ -76,50 +174,94 @@ static bool read_name(
     return false;
 }
 
+static json_t *find_row(const struct http_request *request, struct http_answer *answer, uint64_t id)
+{
+    char sql[96];
+
+    (void)snprintf(
+        sql, sizeof sql, "SELECT * FROM reservations WHERE id = '%016" PRIx64 "' LIMIT 1", id);
+    return handler_find_row(request, answer, sql, none);
+}
+
+/* Sets call->id and call->json to those of the row with an id, or else of an address. */
+static bool find_stored(struct call *call, const struct admin_sources *sources)
+{
+    struct reservation_name *name = call->input;
+    struct placed_reservation p = reservation_find(store_map(sources->store), name);
+
+    name->id = 0;
+    p = p.value != NULL ? p : reservation_find(store_map(sources->store), name);
+    if (p.value != NULL) {
+        const struct single_reservation single = reservation_single(&p);
+
+        call->id = reservation_view_id(&p);
+        call->json = reservation_to_json(&single);
+    }
+    return false;
+}
+
+static const struct call_task find_task = { find_stored, NULL };
+
+struct search {
+    uint64_t id;
+    json_t *found;
+};
+
+static void keep_wanted(void *data, const struct reservation_copy *r)
+{
+    struct search *s = data;
+
+    s->found = s->found == NULL && r->id == s->id ? reservation_to_json(&r->single) : s->found;
+}
+
+/* Returns the exact reservation for @row of the view, which shows some octets as hex, like a text
+ * that looks so. Returns NULL with @answer filled in. */
+static json_t *stored_json(
+    const struct http_request *request, struct http_answer *answer, const json_t *row)
+{
+    struct search search = { .id = strtoull(member_text(row, "id"), NULL, 16) };
+    struct reservation_scan scan = { .visit = keep_wanted, .data = &search };
+    struct reservation_name name = { .id = search.id };
+
+    (void)ip4_parse(member_text(row, "address"), &name.address);
+
+    struct call *call = handler_read(request, &find_task, &name, sizeof name, answer);
+    bool is_good = call != NULL;
+
+    search.found = is_good && call->id == search.id ? json_deep_copy(call->json) : NULL;
+    (void)call_free(call);
+    /* The settings have no index by id. */
+    while (is_good && search.found == NULL && scan.cursor.source == RESERVATIONS_OF_SETTINGS) {
+        is_good = reservations_scan(request, answer, &scan, RESERVATION_COPIES_MAX);
+    }
+    if (is_good && search.found == NULL) {
+        http_problem(answer, MHD_HTTP_NOT_FOUND, none, NULL);
+    }
+    return search.found;
+}
+
 void api_get_reservation(const struct http_request *request, struct http_answer *answer)
 {
     struct reservation_name name;
-    char sql[96 + HTTP_CAPTURE_MAX];
 
     if (!read_name(request, answer, &name)) {
         return;
     }
-    /* All values are validated or reformatted, so they need no escaping. */
-    if (name.v6.length > 0) {
-        char text[PREFIX6_TEXT_MAX];
+    if (name.id == 0) {
+        struct call *call = handler_read(request, &find_task, &name, sizeof name, answer);
 
-        (void)snprintf(
-            sql,
-            sizeof sql,
-            "SELECT * FROM reservations WHERE instr(' ' || reserved6 || ' ', ' %s ') LIMIT 1",
-            prefix6_format_short(name.v6, text));
-    } else {
-        char text[IP4_TEXT_MAX];
-
-        (void)snprintf(
-            sql,
-            sizeof sql,
-            "SELECT * FROM reservations WHERE %s = '%s' LIMIT 1",
-            name.id != 0 ? "id" : "address",
-            name.id != 0 ? request->captures[0] : ip4_format(name.address, text));
+        if (call == NULL) {
+            return;
+        }
+        name.id = call->id;
+        (void)call_free(call);
     }
 
-    bool is_scan = name.v6.length > 0; /* of the whole view */
-
-    if (is_scan && query_gate_enter(request->gate) != 0) {
-        handler_query_error(answer, ROWS_BUSY, NULL);
-        return;
-    }
-
-    json_t *row = handler_find_row(request, answer, sql, "there is no such reservation");
-
-    if (is_scan) {
-        query_gate_leave(request->gate);
-    }
+    json_t *row = find_row(request, answer, name.id);
 
     /* The stored value may be newer than the row, but never older. If it is newer, the row's ETag
      * is stale, and If-Match rejects a change. */
-    json_t *fields = row == NULL ? NULL : reservation_stored_json(request, answer, row);
+    json_t *fields = row == NULL ? NULL : stored_json(request, answer, row);
 
     if (fields == NULL) {
         json_decref(row);
@@ -130,174 +272,104 @@ void api_get_reservation(const struct http_request *request, struct http_answer 
     http_answer_json(answer, MHD_HTTP_OK, row);
 }
 
-struct call *reservation_call_new(const struct http_request *request, const struct call_task *task)
-{
-    struct call *call = call_new(CALL_PROPOSE);
-    struct reservation_input *input =
-        call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
-    char author[HTTP_AUTHOR_MAX];
+/* --- changes --- */
 
-    if (input == NULL) {
-        return call_free(call);
-    }
-    call->task = task;
-    call->input = input;
-    input->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
-    return call;
-}
-
-/* Parses the body into @input. Returns false, with 422 in @answer, if it has errors. */
+/* Parses the body into @ret. Returns false, with 422 in @answer, if it has errors. */
 static bool read_body(
     const struct http_request *request,
     struct http_answer *answer,
-    struct call *call,
-    struct reservation_input *input)
+    struct arena *arena,
+    struct single_reservation *ret)
 {
     struct config_problems *problems = calloc(1, sizeof *problems);
-    struct single_reservation r = { .subnet = { .length = 0 } };
-    int rv = problems == NULL ? ERR_NOMEM
-                              : reservation_json_parse(request->body, &call->arena, problems, &r);
+    const int r =
+        problems == NULL ? ERR_NOMEM : reservation_json_parse(request->body, arena, problems, ret);
 
-    if (rv == RESERVATION_TEXT_INVALID) {
+    if (r == RESERVATION_TEXT_INVALID) {
         http_problem(
             answer,
             MHD_HTTP_UNPROCESSABLE_CONTENT,
             "the reservation has errors; nothing is changed",
             handler_problems_json(problems));
     }
-    input->value = r.value;
-    call->note = r.note;
-    input->is_ipv6_alone = r.is_ipv6_alone;
-    input->subnet_id = r.subnet.network.value;
     free(problems);
-    return rv == 0;
+    return r == 0;
 }
 
-/* Answers @call_take by an edit of the settings: of their reservation @id, or for 0 a new one. */
-static void answer_in_settings(
+/* Makes the one @change, whose value is in the body unless it @removes. */
+static void answer_change(
     const struct http_request *request,
     struct http_answer *answer,
-    struct call *call_take,
-    uint64_t id)
+    struct reservation_change change,
+    bool removes)
 {
-    const struct reservation_input *input = call_take->input;
-    const struct single_reservation value = { .value = input->value,
-                                              .subnet.network = ip4_of(input->subnet_id),
-                                              .is_ipv6_alone = input->is_ipv6_alone };
-    struct reservation_change change = {
-        .id = id,
-        /* With If-None-Match it must not exist, and no reservation has the highest version. */
-        .version = input->expected_version == UINT64_MAX || id == 0 ? 0
-                   : input->expected_version == 0                   ? UINT64_MAX
-                                                                    : input->expected_version,
-        .value = call_take->task == &reservation_delete_task ? NULL : &value,
-    };
-    struct change_set set = { .changes = &change, .n = 1, .arena = &call_take->arena };
-    json_t *result = change_set_run_whole(request, answer, &set);
+    struct single_reservation value = { .note = NULL };
+    struct arena arena;
+    struct change_set set = { .changes = &change, .n = 1, .arena = &arena };
 
-    (void)json_object_set_new(result, "id", json_sprintf("%016" PRIx64, change.new_id));
-    if (call_take->note != NULL) {
-        (void)json_object_set_new(result, "note", json_string(call_take->note));
+    arena_init(&arena);
+    if (removes || read_body(request, answer, &arena, &value)) {
+        change.value = removes ? NULL : &value;
+
+        json_t *result = change_set_run_whole(request, answer, &set);
+
+        if (value.note != NULL) {
+            (void)json_object_set_new(result, "note", json_string(value.note));
+        }
+        change_set_answer(answer, result);
     }
-    change_set_answer(answer, result);
-    (void)call_free(call_take);
-}
-
-static bool is_id_of_settings(const struct http_request *request, uint64_t id)
-{
-    struct http_answer none = { .status = 0 };
-    char sql[128];
-
-    (void)snprintf(
-        sql,
-        sizeof sql,
-        "SELECT 1 FROM reservation WHERE id = %" PRIu64 " AND origin = 'file' LIMIT 1",
-        id);
-
-    json_t *row = handler_find_row(request, &none, sql, "");
-    const bool is_there = row != NULL;
-
-    json_decref(row);
-    free(none.body);
-    return is_there;
-}
-
-/* Changes or removes the reservation that the input of @call_take names, of either owner. */
-static void answer_change(
-    const struct http_request *request, struct http_answer *answer, struct call *call_take)
-{
-    const struct reservation_input *input = call_take->input;
-
-    if (input->name.id != 0 && is_id_of_settings(request, input->name.id)) {
-        answer_in_settings(request, answer, call_take, input->name.id);
-        return;
-    }
-
-    struct call *call = handler_call(request, call_take, CALL_WAIT_MS, answer);
-
-    if (call != NULL && input->settings_id != 0) {
-        answer_in_settings(request, answer, call, input->settings_id);
-    } else {
-        handler_answer_result(answer, call);
-    }
+    arena_deinit(&arena);
 }
 
 void api_add_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = reservation_call_new(request, &reservation_put_task);
-    struct reservation_input *input = call == NULL ? NULL : call->input;
-
-    if (input == NULL) {
-        return;
-    }
-    input->name.id = reservation_new_id();
-    if (!read_body(request, answer, call, input)) {
-        (void)call_free(call);
-    } else if (input->value.n_other_macs > 0) {
-        answer_in_settings(request, answer, call, 0);
-    } else {
-        handler_answer_change(request, answer, call);
-    }
+    answer_change(request, answer, (struct reservation_change){ .version = 0 }, false);
 }
 
-/* Returns true for "If-None-Match: *": the reservation must not exist yet (RFC 9110 13.1.2). */
-static bool wants_new(const struct http_request *request)
+static bool is_id_of_settings(const struct http_request *request, uint64_t id)
 {
-    const char *value = http_header(request, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    struct http_answer unused = { .status = 0 };
+    json_t *row = find_row(request, &unused, id);
+    const bool is_there = strcmp(member_text(row, "origin"), "file") == 0;
 
-    return value != NULL && strcmp(value, "*") == 0;
+    json_decref(row);
+    free(unused.body);
+    return is_there;
+}
+
+/* Parses the name in the path, and If-Match. Returns false with 400 in @answer. */
+static bool read_target(
+    const struct http_request *request, struct http_answer *answer, struct reservation_change *ret)
+{
+    uint64_t version = 0;
+
+    if (!read_name(request, answer, &ret->name) ||
+        !handler_read_if_match(request, answer, &version)) {
+        return false;
+    }
+    ret->version = version == UINT64_MAX ? 0 : version == 0 ? CHANGE_NO_VERSION : version;
+    return true;
 }
 
 void api_put_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = reservation_call_new(request, &reservation_put_task);
-    struct reservation_input *input = call == NULL ? NULL : call->input;
+    const char *unless = http_header(request, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    struct reservation_change change = { .version = 0 };
 
-    if (input == NULL) {
-        return;
+    if (read_target(request, answer, &change)) {
+        /* RFC 9110 13.1.2 */
+        change.version =
+            unless != NULL && strcmp(unless, "*") == 0 ? CHANGE_NO_VERSION : change.version;
+        change.may_add = change.name.id != 0 && !is_id_of_settings(request, change.name.id);
+        answer_change(request, answer, change, false);
     }
-    if (!read_name(request, answer, &input->name) ||
-        !handler_read_if_match(request, answer, &input->expected_version) ||
-        !read_body(request, answer, call, input)) {
-        (void)call_free(call);
-        return;
-    }
-    input->expected_version = wants_new(request) ? 0 : input->expected_version;
-    answer_change(request, answer, call);
 }
 
 void api_delete_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = reservation_call_new(request, &reservation_delete_task);
-    struct reservation_input *input = call == NULL ? NULL : call->input;
+    struct reservation_change change = { .version = 0 };
 
-    if (input == NULL) {
-        return;
+    if (read_target(request, answer, &change)) {
+        answer_change(request, answer, change, true);
     }
-    if (!read_name(request, answer, &input->name) ||
-        !handler_read_if_match(request, answer, &input->expected_version)) {
-        (void)call_free(call);
-        return;
-    }
-    answer_change(request, answer, call);
 }

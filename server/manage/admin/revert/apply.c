@@ -1,11 +1,12 @@
 #include <stdlib.h>
 
 #include "server/manage/admin/networks/settings.h"
+#include "server/manage/admin/reservations/change_set.h"
 #include "server/manage/admin/revert/revert.h"
 #include "server/services/json/member.h"
 
 /* Carries out the changes of a revert. New settings are refused while a reservation conflicts with
- * them, and a reservation needs its subnet. So the settings go between two rounds of commands. */
+ * them, and a reservation needs its subnet. So the settings go between two rounds of changes. */
 
 enum round { MAKE_WAY, BRING_BACK };
 
@@ -15,28 +16,73 @@ static bool is_due(const struct revert_change *c, enum round round)
                              : c->obstacle == NULL && (c->wanted != NULL || !c->makes_way);
 }
 
-static struct command reservation_command(
-    struct arena *arena, const struct revert_change *c, enum round round, struct bytes author)
+/* Returns false, with r->answer filled in, if the revert cannot go on. */
+static bool take_outcome(struct revert *r, struct revert_change *c, enum outcome outcome)
+{
+    if (outcome == OUTCOME_TIMEOUT || outcome == OUTCOME_OVERLOADED ||
+        outcome == OUTCOME_REPEATED) {
+        handler_answer_refusal(
+            r->answer, &(struct call){ .has_majority = true, .result.outcome = outcome });
+        return false;
+    }
+    if (outcome != OUTCOME_DONE) {
+        c->obstacle = "the cluster has refused it; revert again to see why";
+    }
+    return true;
+}
+
+/* --- reservations --- */
+
+static struct reservation_change change_of(
+    const struct revert_change *c, enum round round, struct single_reservation *value)
 {
     const struct operator_reservation *current = c->current, *wanted = c->wanted;
 
     if (round == MAKE_WAY) {
-        return (struct command){
-            .kind = COMMAND_DELETE_RESERVATION,
-            .delete_reservation = { .id = current->id, .expected_version = current->version },
-        };
+        return (struct reservation_change){ .name.id = current->id, .version = current->version };
     }
-    return (struct command){
-        .kind = COMMAND_PUT_RESERVATION,
-        .put_reservation = {
-            .id = current != NULL ? current->id : wanted->id,
-            .expected_version = current == NULL || c->makes_way ? 0 : current->version,
-            .subnet_id = wanted->subnet_id,
-            .reservation = arena_copy(arena, wanted->encoded),
-            .author = author,
-        },
+    *value = (struct single_reservation){ .value = wanted->value,
+                                          .subnet.network = ip4_of(wanted->subnet_id) };
+    return (struct reservation_change){
+        .name.id = current != NULL ? current->id : wanted->id,
+        .version = current == NULL || c->makes_way ? CHANGE_NO_VERSION : current->version,
+        .value = value,
+        .may_add = true,
     };
 }
+
+/* Runs the @n changes that are @due. One that is refused does not keep the others from coming
+ * back. */
+static bool run_set(struct revert *r, struct revert_change **due, unsigned n, enum round round)
+{
+    struct arena arena;
+
+    arena_init(&arena);
+
+    struct single_reservation *values = arena_array(&arena, n, sizeof *values);
+    struct change_set set = { .changes = arena_array(&arena, n, sizeof *set.changes),
+                              .n = n,
+                              .may_split = true,
+                              .arena = &arena };
+    bool goes_on = values != NULL && set.changes != NULL;
+
+    for (unsigned i = 0; goes_on && i < n; i++) {
+        set.changes[i] = change_of(due[i], round, &values[i]);
+    }
+    for (bool is_open = true; goes_on && is_open; is_open = set.n_refused > 0 && !set.is_applied) {
+        json_t *result = change_set_run(&r->request, r->answer, &set);
+
+        goes_on = result != NULL;
+        json_decref(result);
+    }
+    for (unsigned i = 0; goes_on && i < n; i++) {
+        goes_on = take_outcome(r, due[i], set.changes[i].outcome);
+    }
+    arena_deinit(&arena);
+    return goes_on;
+}
+
+/* --- blocks and labels --- */
 
 static struct command block_command(
     struct arena *arena, const struct revert_change *c, struct bytes author)
@@ -67,9 +113,9 @@ static bool accept_all(struct call *call, const struct admin_sources *sources)
     return true;
 }
 
-/* Returns a call with an item for each of the @n @changes, or NULL when out of memory. */
-static struct call *batch_call(
-    const struct revert *r, const struct revert_change *changes, unsigned n, enum round round)
+/* Returns a call with an item for each of the @n changes that are @due, or NULL when out of
+ * memory. */
+static struct call *batch_call(const struct revert *r, struct revert_change **due, unsigned n)
 {
     static const struct call_task task = { accept_all, NULL };
     struct call *call = call_new(CALL_BULK);
@@ -87,50 +133,46 @@ static struct call *batch_call(
     call->n_items = n;
     call->items = arena_array(&call->arena, n, sizeof *call->items);
     for (unsigned i = 0; call->items != NULL && i < n; i++) {
-        call->items[i].is_wanted = is_due(&changes[i], round);
-        if (call->items[i].is_wanted) {
-            call->items[i].command =
-                changes[i].kind == REVERT_RESERVATION
-                    ? reservation_command(&call->arena, &changes[i], round, author)
-                    : block_command(&call->arena, &changes[i], author);
-        }
+        call->items[i].is_wanted = true;
+        call->items[i].command = block_command(&call->arena, due[i], author);
     }
     return call->arena.is_exhausted ? call_free(call) : call;
 }
 
-/* A row that the log refuses does not keep the others from coming back. */
-static bool run_batch(struct revert *r, struct revert_change *changes, unsigned n, enum round round)
+static bool run_batch(struct revert *r, struct revert_change **due, unsigned n)
 {
-    struct call *call =
-        handler_call(&r->request, batch_call(r, changes, n, round), CALL_WAIT_MS, r->answer);
+    struct call *call = handler_call(&r->request, batch_call(r, due, n), CALL_WAIT_MS, r->answer);
     bool goes_on = call != NULL && call->has_majority;
 
-    for (unsigned i = 0; goes_on && i < n; i++) {
-        const enum outcome outcome = call->items[i].result.outcome;
-
-        if (!call->items[i].is_wanted || outcome == OUTCOME_DONE) {
-            continue;
-        }
-        if (outcome == OUTCOME_TIMEOUT || outcome == OUTCOME_OVERLOADED ||
-            outcome == OUTCOME_REPEATED) {
-            call->result.outcome = outcome;
-            goes_on = false;
-        }
-        changes[i].obstacle = "the cluster has refused it; revert again to see why";
-    }
     if (call != NULL && !goes_on) {
         handler_answer_refusal(r->answer, call);
+    }
+    for (unsigned i = 0; goes_on && i < n; i++) {
+        goes_on = take_outcome(r, due[i], call->items[i].result.outcome);
     }
     (void)call_free(call);
     return goes_on;
 }
 
-static bool run_round(struct revert *r, enum round round)
+/* --- the whole revert --- */
+
+/* Makes the changes of @round that are of reservations, or those that are not. */
+static bool run_round(struct revert *r, enum round round, bool are_rows)
 {
-    for (unsigned i = 0; i < r->n; i += CALL_ITEMS_MAX) {
-        if (!run_batch(
-                r, &r->changes[i], r->n - i < CALL_ITEMS_MAX ? r->n - i : CALL_ITEMS_MAX, round)) {
-            return false;
+    struct revert_change *due[CALL_ITEMS_MAX];
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < r->n; i++) {
+        struct revert_change *c = &r->changes[i];
+
+        if ((c->kind == REVERT_RESERVATION) == are_rows && is_due(c, round)) {
+            due[n++] = c;
+        }
+        if (n == CALL_ITEMS_MAX || (n > 0 && i + 1 == r->n)) {
+            if (!(are_rows ? run_set(r, due, n, round) : run_batch(r, due, n))) {
+                return false;
+            }
+            n = 0;
         }
     }
     return true;
@@ -168,9 +210,9 @@ static void say_unfinished(struct http_answer *answer)
 
 bool revert_apply(struct revert *r, const char *comment)
 {
-    const bool is_done = run_round(r, MAKE_WAY) &&
+    const bool is_done = run_round(r, MAKE_WAY, true) &&
                          (!revert_changes_settings(r) || replace_settings(r, comment)) &&
-                         run_round(r, BRING_BACK);
+                         run_round(r, BRING_BACK, true) && run_round(r, BRING_BACK, false);
 
     if (!is_done) {
         say_unfinished(r->answer);

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/hash.h"
+#include "proto/level.h"
 #include "proto/settings_codec.h"
 #include "server/config/settings_file.h"
 #include "server/manage/admin/common/bulk.h"
@@ -87,7 +88,7 @@ static bool want_reservation(struct revert *r, const struct operator_reservation
 
 struct trial {
     struct operator_reservation row;
-    bool is_in_place; /* it replaces the reservation of its address, whose holder then gives way */
+    bool is_in_place; /* see takes_over() */
     const char *obstacle;
 };
 
@@ -122,6 +123,23 @@ static bool try_rows(struct call *call, const struct admin_sources *sources)
     return false;
 }
 
+/* Returns true if the reservation that has the address of @c now lasts until @c is made. Its holder
+ * then gives way. */
+static bool takes_over(const struct revert *r, const struct revert_change *c)
+{
+    const struct operator_reservation *current = c->current, *wanted = c->wanted;
+    const struct operator_reservation *owner =
+        ip4_is_any(wanted->value.address)
+            ? NULL
+            : reservation_table_of_address(r->current.reservations, wanted->value.address);
+
+    if (r->is_one_set) {
+        return owner == NULL ? current != NULL : is_in_target(r, owner->id);
+    }
+    return current != NULL && fits(r, current) &&
+           ip4_equal(current->value.address, wanted->value.address);
+}
+
 /* Returns a call for the changes from @first on, or NULL when out of memory. */
 static struct call *trial_call(const struct revert *r, unsigned first)
 {
@@ -133,12 +151,10 @@ static struct call *trial_call(const struct revert *r, unsigned first)
         return call_free(call);
     }
     for (unsigned i = first; i < r->n && all->n < CALL_ITEMS_MAX; i++) {
-        const struct operator_reservation *current = r->changes[i].current;
         const struct operator_reservation *wanted = r->changes[i].wanted;
         struct trial *t = &all->at[all->n++];
 
-        t->is_in_place = current != NULL && fits(r, current) &&
-                         ip4_equal(current->value.address, wanted->value.address);
+        t->is_in_place = takes_over(r, &r->changes[i]);
         t->row.subnet_id = wanted->subnet_id;
         t->row.encoded = arena_copy(&call->arena, wanted->encoded);
         if (reservation_decode(t->row.encoded, &call->arena, &t->row.value) != 0) {
@@ -177,7 +193,7 @@ static bool settle(struct revert *r, struct revert_change *c)
     const struct operator_reservation *current = c->current;
 
     if (current == NULL || c->obstacle == NULL) {
-        c->makes_way = current != NULL && !fits(r, current);
+        c->makes_way = current != NULL && !r->is_one_set && !fits(r, current);
         return true;
     }
     return is_in_target(r, current->id) || !fits(r, current) ||
@@ -193,6 +209,8 @@ static bool plan_reservations(struct revert *r)
          is_good && (row = reservation_table_next(r->backup.reservations, &at)) != NULL;) {
         is_good = want_reservation(r, row);
     }
+    r->is_one_set =
+        r->level >= LEVEL_OF_CHANGE_SETS && !revert_changes_settings(r) && r->n <= CALL_ITEMS_MAX;
     for (unsigned i = 0; is_good && i < r->n; i += CALL_ITEMS_MAX) {
         is_good = skip_held(r, i);
     }

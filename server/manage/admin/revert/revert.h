@@ -6,7 +6,7 @@
 
 /*
  * Reverts the settings, reservations, blocks and labels of a running cluster to those of a backup,
- * by ordinary commands. Internal to this directory.
+ * by change sets and ordinary commands. Internal to this directory.
  *
  * Each request compares the two anew, so repeating one that was cut off does the rest.
  */
@@ -29,6 +29,8 @@ struct revert {
     struct revert_change *changes;
     unsigned n;
     size_t capacity;
+    unsigned level;  /* the cluster's feature level */
+    bool is_one_set; /* the reservations that change do so together, so they can trade addresses */
     struct arena arena;
 };
 

@@ -60,10 +60,9 @@ static bool read_current(struct revert *r, unsigned needed_level)
         return false;
     }
 
-    const bool is_behind = member_number(row, "feature_level") < needed_level;
-
+    r->level = (unsigned)member_number(row, "feature_level");
     json_decref(row);
-    if (is_behind) {
+    if (r->level < needed_level) {
         return refuse(
             r,
             MHD_HTTP_CONFLICT,

@@ -1,0 +1,236 @@
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "proto/level.h"
+#include "server/manage/admin/common/feature_level.h"
+#include "server/manage/admin/reservations/change_calls.h"
+#include "storage/settings/packed.h"
+
+/* Encodes a change set. Nothing else depends on the feature level: below level 8 there are commands
+ * for one change, for the additions of an import, and for a few reservations that fit in turn. */
+
+struct encoder {
+    struct call *call;
+    struct drafts *drafts;
+    struct bytes author;
+    unsigned n, n_new, n_removed; /* of the drafts that are not skipped */
+    struct draft *last;
+};
+
+static struct command single_command(const struct encoder *e, const struct draft *d)
+{
+    const struct changed_reservation *c = &d->change;
+
+    if (c->value.encoded.n == 0) {
+        return (struct command){
+            .kind = COMMAND_DELETE_RESERVATION,
+            .delete_reservation = { .id = c->id, .expected_version = d->asked.version },
+        };
+    }
+    return (struct command){
+        .kind = COMMAND_PUT_RESERVATION,
+        .put_reservation = { .id = c->id,
+                            .expected_version = c->expected_version,
+                            .reservation = arena_copy(&e->call->arena, c->value.encoded),
+                            .author = e->author,
+                            .subnet_id = c->value.subnet_id },
+    };
+}
+
+/* The call gets an item for each draft. */
+static void split(const struct encoder *e)
+{
+    struct call *call = e->call;
+
+    call->kind = CALL_BULK;
+    call->n_items = e->drafts->n;
+    call->items = arena_array(&call->arena, call->n_items, sizeof *call->items);
+    for (unsigned i = 0; call->items != NULL && i < call->n_items; i++) {
+        call->items[i].is_wanted = !e->drafts->at[i].is_skipped;
+        call->items[i].command = single_command(e, &e->drafts->at[i]);
+    }
+}
+
+static void as_items(const struct encoder *e)
+{
+    struct put_reservation_command *items = arena_array(&e->call->arena, e->n, sizeof *items);
+    struct command *c = &e->call->command;
+
+    *c = (struct command){ .kind = COMMAND_PUT_RESERVATIONS, .put_reservations.items = items };
+    for (const struct draft *d = e->drafts->at; items != NULL && d <= e->last; d++) {
+        if (!d->is_skipped) {
+            items[c->put_reservations.n_items++] = single_command(e, d).put_reservation;
+        }
+    }
+}
+
+/* Returns whether all fit. If @refuses, the rest is refused. */
+static bool as_additions(const struct encoder *e, bool refuses)
+{
+    uint8_t *buffer = arena_alloc(&e->call->arena, ADD_RESERVATIONS_ENCODED_MAX);
+    struct writer rows = writer_of(buffer, buffer == NULL ? 0 : ADD_RESERVATIONS_ENCODED_MAX);
+    const uint64_t first_id = reservation_new_id();
+    uint64_t id = first_id;
+
+    for (struct draft *d = e->drafts->at; d <= e->last; d++) {
+        if (d->is_skipped) {
+            continue;
+        }
+        d->asked.new_id = d->change.id = id++;
+        added_reservation_write(&rows, d->change.value);
+        if (rows.overrun && refuses) {
+            draft_refuse(
+                d, OUTCOME_LIMITED, "one import takes 1 MiB of new reservations; split the file");
+        }
+    }
+    e->call->command = (struct command){
+        .kind = COMMAND_ADD_RESERVATIONS,
+        .add_reservations = { first_id, writer_done(&rows), e->author }
+    };
+    return !rows.overrun;
+}
+
+/* Lists the changes of rows, and if @has_edits those of the settings. */
+static struct bytes list_changes(const struct encoder *e, bool has_edits, bool is_import)
+{
+    const struct draft *end = e->drafts->at + e->drafts->n;
+    size_t size = 1;
+
+    for (const struct draft *d = e->drafts->at; d < end; d++) {
+        size += (size_t)2 * CHANGED_RESERVATION_OVERHEAD + d->change.value.encoded.n +
+                d->change.former.encoded.n;
+    }
+
+    uint8_t *buffer = arena_alloc(&e->call->arena, size);
+    struct writer out = writer_of(buffer, buffer == NULL ? 0 : size);
+
+    e->call->command.n_imported = 0;
+    for (const struct draft *d = e->drafts->at; d < end; d++) {
+        struct changed_reservation c = d->change;
+
+        if (!d->is_skipped && c.is_in_settings && c.expected_version != 0) { /* it was a row */
+            changed_reservation_write(
+                &out,
+                &(struct changed_reservation){ .id = c.id,
+                                               .expected_version = c.expected_version });
+            c.expected_version = 0;
+        }
+        c.id = d->asked.new_id;
+        if (!d->is_skipped && c.former.encoded.n <= RESERVATION_ENCODED_MAX &&
+            (has_edits || !c.is_in_settings)) {
+            changed_reservation_write(&out, &c);
+            e->call->command.n_imported +=
+                is_import && c.expected_version == 0 && c.former.encoded.n == 0;
+        }
+    }
+    return writer_done(&out);
+}
+
+static int as_settings(
+    const struct encoder *e, struct put_settings_command p, bool has_edits, bool is_import)
+{
+    struct bytes *const parts[] = { &p.document, &p.source, &p.packed, &p.comment };
+    uint8_t *packed = NULL;
+
+    p.author = e->author;
+    p.changes = list_changes(e, has_edits, is_import);
+
+    const int r = packed_make(&p, &packed);
+
+    for (unsigned i = 0; r == 0 && i < ARRAY_LENGTH(parts); i++) {
+        *parts[i] = arena_copy(&e->call->arena, *parts[i]);
+    }
+    free(packed);
+    e->call->command.kind = COMMAND_PUT_SETTINGS;
+    e->call->command.put_settings = p;
+    return r;
+}
+
+/* Returns false if the rows do not fit into one command. */
+static bool as_rows(const struct encoder *e, const struct change_set *set)
+{
+    const bool is_old = e->drafts->level < LEVEL_OF_CHANGE_SETS;
+
+    if (set->is_import && e->n_new == e->n && e->n <= ADD_RESERVATIONS_MAX) {
+        return !set->may_split
+                   ? as_additions(e, true)
+                   : e->drafts->level >= LEVEL_OF_ADD_RESERVATIONS && as_additions(e, false);
+    }
+    if (e->n == 1 && (is_old || e->n_new + e->n_removed == 1)) {
+        e->call->command = single_command(e, e->last);
+        return true;
+    }
+    if (is_old && set->may_split) {
+        return false;
+    }
+    if (is_old && !set->is_import && e->n_removed == 0 && e->n <= PUT_RESERVATIONS_MAX) {
+        as_items(e);
+        return true;
+    }
+    e->call->command.kind = COMMAND_PUT_RESERVATIONS;
+    e->call->command.put_reservations.changes = list_changes(e, false, set->is_import);
+    return e->call->command.put_reservations.changes.n <= PUT_SETTINGS_MAX;
+}
+
+/* On the loop thread. A dry run ends after it. */
+static bool prepare(struct call *call, const struct admin_sources *sources)
+{
+    const uint64_t *settings_version = call->input;
+
+    call->has_majority = replica_has_majority(sources->replica);
+    if (*settings_version != 0 &&
+        *settings_version != network_map_version(store_map(sources->store))) {
+        call->result.outcome = OUTCOME_STALE;
+    } else if (call->n_items == 0 && command_level(&call->command) > store_level(sources->store)) {
+        call->result.outcome = OUTCOME_UNSUPPORTED;
+        feature_level_explain_command(call, sources);
+    }
+    return call->result.outcome == OUTCOME_DONE;
+}
+
+int change_command_make(
+    struct call *call,
+    const struct change_set *set,
+    struct drafts *drafts,
+    const struct put_settings_command *settings,
+    struct bytes author)
+{
+    static const struct call_task task = { prepare, NULL };
+    struct encoder e = { .call = call,
+                         .drafts = drafts,
+                         .author = arena_copy(&call->arena, author) };
+    uint64_t *version = arena_alloc(&call->arena, sizeof *version);
+    int r = 0;
+
+    if (version == NULL) {
+        return ERR_NOMEM;
+    }
+    for (struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
+        if (!d->is_skipped) {
+            e.last = d;
+            e.n++;
+            e.n_new += d->is_new;
+            e.n_removed += d->change.value.encoded.n == 0;
+        }
+    }
+    if (settings != NULL) {
+        /* Their versions keep each former value too, so the edits are listed for the audit log only
+         * where that is possible. */
+        r = as_settings(&e, *settings, drafts->level >= LEVEL_OF_CHANGE_SETS, set->is_import);
+        r = r == PACKED_TOO_LARGE ? as_settings(&e, *settings, false, set->is_import) : r;
+    } else if (as_rows(&e, set)) {
+        /* it is one command */
+    } else if (set->may_split) {
+        split(&e);
+    } else {
+        r = PACKED_TOO_LARGE;
+    }
+    *version = set->settings_version;
+    call->kind = set->is_dry_run ? CALL_READ : call->kind;
+    call->task = &task;
+    call->input = version;
+    call->is_prompt = set->is_prompt;
+    call->signs_each = !set->is_import;
+    call->import_file = arena_copy(&call->arena, set->import_file);
+    return call->arena.is_exhausted ? ERR_NOMEM : r;
+}
