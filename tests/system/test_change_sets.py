@@ -178,6 +178,48 @@ def test_a_removed_one_can_be_put_back_with_all_its_mac_addresses(node):
     assert status == 200 and ask(node, "GET", f"/v1/reservations/{done['id']}")[1]["reservation"] == laptop
 
 
+def macs_of(node, address):
+    return ask(node, "GET", f"/v1/reservations/{address}")[1]["reservation"]["hw-address"]
+
+
+def test_a_second_card_gets_the_address_by_every_path(lab, node, tmp_path):
+    def cards(n):
+        return [f"02:00:00:00:00:{n}", f"02:00:00:00:01:{n}"]
+
+    def options(n):
+        return [word for mac in cards(n) for word in ("--hw-address", mac)]
+
+    code, _, err = ctl(node, "reservation", "add", "192.168.77.31", *options(31))
+    assert code == 1 and "several MAC addresses" in err and "--edit-settings" in err
+    edit(node, "add", "192.168.77.31", *options(31))
+    for n in 32, 33:
+        do(node, "reservation", "add", f"192.168.77.{n}", "--hw-address", cards(n)[0], "--comment", "stays")
+    edit(node, "set", "192.168.77.32", *options(32))
+    table = tmp_path / "hosts.csv"
+    for text, more in ((f"IP;MAC;MAC Wi-Fi\n192.168.77.34;{';'.join(cards(34))}\n", []),
+                       (f"IP;MAC\n192.168.77.33;{' / '.join(cards(33))}\n192.168.77.34;{cards(34)[1]}\n", ["--update"])):
+        table.write_text(text)
+        assert ctl(node, "reservation", "import", str(table), *more)[0] == 1
+        do(node, "reservation", "import", str(table), "--edit-settings", *more)
+    listed = {"reservations": [{"address": "192.168.77.35", "hw-address": cards(35)}]}
+    assert ask(node, "POST", "/v1/reservations:import" + EDIT, listed)[1]["imported"] == 1
+    assert [macs_of(node, f"192.168.77.{n}") for n in range(31, 36)] == [cards(n) for n in range(31, 36)]
+    assert rows(node, "select distinct address, origin from reservations where comment = 'stays' order by 1") == [
+        ["192.168.77.32", "file"], ["192.168.77.33", "file"]]
+    assert obtain(lab, 32).yiaddr == "192.168.77.32"
+
+
+def test_a_second_card_is_judged_like_the_first(lab, node):
+    do(node, "reservation", "add", "192.168.77.41", "--hw-address", "02:00:00:00:00:41")
+    both = ("--hw-address", "02:00:00:00:00:40", "--hw-address")
+    code, _, err = ctl(node, "reservation", "add", "192.168.77.40", *both, "02:00:00:00:00:41", "--edit-settings")
+    assert code == 1 and "192.168.77.41 is already reserved for 02:00:00:00:00:41" in err
+    do(node, "reservation", "remove", "192.168.77.41")
+    edit(node, "add", obtain(lab, 42).yiaddr, *both, "02:00:00:00:00:42")
+    code, _, err = ctl(node, "reservation", "add", "192.168.77.43", "--client-id", "0x0101", "--client-id", "0x0102")
+    assert code == 2 and "--client-id" in err
+
+
 def test_make_static_keeps_what_the_client_has(lab, node):
     tv, guest = (obtain(lab, last).yiaddr for last in (11, 13))
     assert ask(node, "POST", f"/v1/leases/{tv}:make-static")[1]["settings_file"]

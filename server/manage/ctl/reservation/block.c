@@ -54,9 +54,9 @@ int ctl_block_change(const struct ctl_line *line)
     unsigned n = 0;
 
     for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
-        if (line->values[kinds[i].option] != NULL) {
-            given = i;
-            n++;
+        for (unsigned k = 0; k < line->n_given; k++) {
+            given = line->given[k].option == kinds[i].option ? i : given;
+            n += line->given[k].option == kinds[i].option;
         }
     }
     if (n != 1) {

@@ -81,25 +81,25 @@ int ctl_reservation_list(const struct ctl_line *line)
 /* Options that map to one key of the same name. */
 static const struct {
     enum ctl_option option;
+    bool is_key; /* an address or an identifier */
     const char *key;
 } simple[] = {
-    { CTL_OPTION_ADDRESS,       "address"       },
-    { CTL_OPTION_SUBNET,        "subnet"        },
-    { CTL_OPTION_HW_ADDRESS,    "hw-address"    },
-    { CTL_OPTION_HW_TYPE,       "hw-type"       },
-    { CTL_OPTION_CLIENT_ID,     "client-id"     },
-    { CTL_OPTION_DUID,          "duid"          },
-    { CTL_OPTION_CIRCUIT_ID,    "circuit-id"    },
-    { CTL_OPTION_REMOTE_ID,     "remote-id"     },
-    { CTL_OPTION_INTERFACE_ID,  "interface-id"  },
-    { CTL_OPTION_SUBSCRIBER_ID, "subscriber-id" },
-    { CTL_OPTION_RELAY_ID,      "relay-id"      },
-    { CTL_OPTION_NETWORK,       "network"       },
-    { CTL_OPTION_HOSTNAME,      "hostname"      },
-    { CTL_OPTION_NEXT_SERVER,   "next-server"   },
-    { CTL_OPTION_BOOT_FILE,     "boot-file"     },
-    { CTL_OPTION_SERVER_NAME,   "server-name"   },
-    { CTL_OPTION_COMMENT,       "comment"       },
+    { CTL_OPTION_ADDRESS,       true,  "address"       },
+    { CTL_OPTION_SUBNET,        false, "subnet"        },
+    { CTL_OPTION_HW_TYPE,       false, "hw-type"       },
+    { CTL_OPTION_CLIENT_ID,     true,  "client-id"     },
+    { CTL_OPTION_DUID,          true,  "duid"          },
+    { CTL_OPTION_CIRCUIT_ID,    true,  "circuit-id"    },
+    { CTL_OPTION_REMOTE_ID,     true,  "remote-id"     },
+    { CTL_OPTION_INTERFACE_ID,  true,  "interface-id"  },
+    { CTL_OPTION_SUBSCRIBER_ID, true,  "subscriber-id" },
+    { CTL_OPTION_RELAY_ID,      true,  "relay-id"      },
+    { CTL_OPTION_NETWORK,       false, "network"       },
+    { CTL_OPTION_HOSTNAME,      false, "hostname"      },
+    { CTL_OPTION_NEXT_SERVER,   false, "next-server"   },
+    { CTL_OPTION_BOOT_FILE,     false, "boot-file"     },
+    { CTL_OPTION_SERVER_NAME,   false, "server-name"   },
+    { CTL_OPTION_COMMENT,       false, "comment"       },
 };
 
 static void set(json_t *body, const char *key, const char *value)
@@ -245,10 +245,11 @@ static const struct {
     enum ctl_option option;
     const char *key;
 } lists[] = {
-    { CTL_OPTION_TAG,      "tags"     },
-    { CTL_OPTION_CLASS,    "classes"  },
-    { CTL_OPTION_ADDRESS6, "address6" },
-    { CTL_OPTION_PREFIX,   "prefixes" },
+    { CTL_OPTION_HW_ADDRESS, "hw-address" },
+    { CTL_OPTION_TAG,        "tags"       },
+    { CTL_OPTION_CLASS,      "classes"    },
+    { CTL_OPTION_ADDRESS6,   "address6"   },
+    { CTL_OPTION_PREFIX,     "prefixes"   },
 };
 
 /* Replaces a list by the values given, if any. An empty value clears it. */
@@ -272,6 +273,19 @@ static void set_list(const struct ctl_line *line, unsigned list, json_t *body)
     }
 }
 
+/* Returns false after printing an error if @option has two values, of which one would be lost. */
+static bool is_given_once(const struct ctl_line *line, enum ctl_option option)
+{
+    for (unsigned i = 0; i < line->n_given; i++) {
+        if (line->given[i].option == option &&
+            strcmp(line->given[i].value, line->values[option]) != 0) {
+            (void)ctl_fail(0, "--%s: a reservation has only one", ctl_options[option].name);
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Applies the command's options to @body. Returns false after printing an error. */
 static bool take_options(const struct ctl_line *line, json_t *body)
 {
@@ -279,6 +293,9 @@ static bool take_options(const struct ctl_line *line, json_t *body)
 
     for (unsigned i = 0; i < ARRAY_LENGTH(simple); i++) {
         if (line->values[simple[i].option] != NULL) {
+            if (simple[i].is_key && !is_given_once(line, simple[i].option)) {
+                return false;
+            }
             set(body, simple[i].key, line->values[simple[i].option]);
         }
     }
@@ -293,6 +310,14 @@ static bool take_options(const struct ctl_line *line, json_t *body)
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
         set_list(line, i, body);
+    }
+
+    json_t *macs = json_object_get(body, "hw-address");
+
+    if (json_array_size(macs) == 1) {
+        (void)json_object_set(body, "hw-address", json_array_get(macs, 0));
+    } else if (json_is_array(macs) && json_array_size(macs) == 0) {
+        (void)json_object_del(body, "hw-address");
     }
     for (unsigned i = 0; i < line->n_given; i++) {
         if (line->given[i].option == CTL_OPTION_OPTION && !set_option(body, line->given[i].value)) {
@@ -391,7 +416,6 @@ int ctl_reservation_add(const struct ctl_line *line)
     return exit;
 }
 
-/* Reads the reservation, changes it, and writes it back with If-Match on the version read. */
 /* Returns false for the JSON of a global reservation. */
 static bool has_place(const json_t *body)
 {
@@ -404,6 +428,7 @@ static bool has_place(const json_t *body)
     return has;
 }
 
+/* Reads the reservation, changes it, and writes it back with If-Match on the version read. */
 int ctl_reservation_set(const struct ctl_line *line)
 {
     char name[CTL_VALUE_MAX];
