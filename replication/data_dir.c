@@ -15,6 +15,46 @@
 #include "replication/dir_switch.h"
 #include "storage/db/set_aside.h"
 
+/*
+ * The files of a data directory:
+ * - `raft/`: the log and its snapshots, which are authoritative; and `vote`, a checksummed copy of
+ *   the term and the vote.
+ * - `leases.db`: the state after some log entry. It is rebuilt if it is corrupt, or was deleted
+ *   while the node was down.
+ * - `leases.db-key`: this node's key for the secrets in `leases.db`, readable by its user alone. If
+ *   it is lost, the database is rebuilt.
+ * - `identity`: the cluster, the node id and the incarnation. Peers refuse another incarnation
+ *   under the same id, because a node that has lost its log could vote twice.
+ * - `reached`: how far the peers' logs have reached, to detect a rollback (PROTOCOL.md); and the
+ *   entries that this node has lost in one.
+ * - `addresses`: the peers' IP and MAC addresses in the served networks, so that no client gets the
+ *   address of a node that is down; and their host names, for alerts.
+ * - `places`: the peers' last listening addresses, in case all nodes are renumbered.
+ * - `keys`: the peers' public keys that were seen with a valid certificate.
+ * - `config/`: with `tls: auto`: the node's keys and certificates, its copy of the roster
+ *   (server/services/pki/own_files.h, server/services/pki/web_files.h), and usually `node.yaml`.
+ * - `notified`: the alerts that were sent and have not ended, so that a restart neither repeats one
+ *   nor loses its end; it may be deleted.
+ * - `replaced-TIME/`: the log, database and identity of a cluster that a recovery (PROTOCOL.md) or
+ *   the set-up page has replaced; it may be deleted once the node is a member again. `next/` has
+ *   the new files during the switch.
+ * - `fenced`: the id of that cluster, on an old node. The node then joins, and never bootstraps.
+ * - `standing-back`: the rival (PROTOCOL.md) for which the node serves nobody.
+ * - `unheard`: the members that have been silent since before the node last began to serve.
+ * - `stopped`: after a stop without quorum, how long the node's loans still last, which spares the
+ *   cluster the wait for a crash (PROTOCOL.md); it may be deleted.
+ * - `loans`: with `pair-serves-alone`: the run that the next start continues, and the leases that
+ *   it gave without quorum. Never restore an older copy.
+ * - `backup`: the result of the last `leasehold snapshot rotate`, for the alert `backup-failed`; it
+ *   may be deleted.
+ * - `backups/`: the node's own daily backups, and their record `backup`; they may be deleted.
+ * - `interface`: the interface that had the node's address last, which it follows to another; it
+ *   may be deleted.
+ * - `reset-link`: the number in `LEASEHOLD_FORGOT_PASSWORD` that has given its link.
+ * - `first-account`: the name and password hash from the set-up, until the cluster has stored them.
+ * - `lock`: keeps a second process out.
+ */
+
 static const char log_name[] = "raft";
 static const char aside_prefix[] = "raft.damaged-";
 

@@ -12,6 +12,10 @@
  * (4.2.1). A leader that is to be removed transfers the leadership first. A node that lost its log
  * is removed, and added again with the new incarnation of its data directory. One of a pair stays a
  * voter meanwhile.
+ *
+ * While a configuration is uncommitted, nodes stay connected to the members of the previous one,
+ * which may be restored and supply the leader. A node that was away may not know the current
+ * leader, so it accepts an unknown peer whose log is further ahead (`members_index` in the Hello).
  */
 enum {
     MEMBERSHIP_AGAIN_MS = 250,

@@ -1,6 +1,14 @@
 #include "replication/replica_state.h"
 
-/* Builds the failover view (serving.h): adds this node's own state to the members' status. */
+/*
+ * Builds the failover view (serving.h): adds this node's own state to the members' status.
+ *
+ * The drain state is in the log, so all nodes know it and it survives restarts. A drained node
+ * reports that it serves no network, and the others take over. It still answers messages that name
+ * it, or that only it receives. The others do not wait for that answer, because a drained node is
+ * usually about to stop. So a client that has just selected it may get two identical ACKs for one
+ * committed lease. It keeps its spare addresses, but gets no more.
+ */
 enum { EARLY_MS = 30000 }; /* by then, every member that is up has reported */
 
 /* Returns whether no leader can make cluster time jump. Older versions do, which ends holds

@@ -9,6 +9,9 @@
  * not log entries. The size of the lag does not reveal this: a busy node is briefly thousands of
  * entries behind, and a stuck one may be forty behind for ever. So a member is stalled when it
  * misses a moving target for ten seconds.
+ *
+ * A node that returns counts as serving again after half a second, and this delay doubles with each
+ * further failure within ten minutes.
  */
 
 static void set_address(struct member *m, const char address[MEMBER_ADDRESS_MAX])

@@ -9,6 +9,23 @@
  * (leadership.h); and at an operator's request. A transfer takes a few milliseconds, during which
  * nothing is proposed. A failed one is aborted after an election timeout, and this node remains
  * leader.
+ *
+ * A witness is known by a flag in its status message, which older versions ignore. Its election
+ * timeout is longer than any server's, and it grants votes early (replication/guard/election.c), so
+ * a server whose log suffices is elected first. It stays electable, and as leader it hands over as
+ * soon as a server is ready that is neither drained nor stopping.
+ *
+ * Each node reports how many voters are silent for it, and in a cluster with a witness, a node that
+ * hears more ranks higher as leader. If only the link between two servers is cut, the server that
+ * leads goes on with the witness, and after a little over ten seconds the witness leads. A
+ * restarted node takes the witness for a server until it has reached it, so until then `leasehold
+ * node drain` does not warn that the witness is down.
+ *
+ * While the servers reach the witness but not each other, each answers the clients that it hears.
+ * If the clients' network is split too, each side has the virtual IP. DDNS updates wait meanwhile,
+ * and so do the events for a `hook` that the witness's node.yaml lacks.
+ *
+ * Nodes stop serving only after two election timeouts without a leader.
  */
 enum {
     AGAIN_MS = 2000,   /* between two attempts */

@@ -13,6 +13,16 @@
  *
  * Cluster time is lost only between two leaders. A new one does not wait before it makes up for
  * that, because the lease history would keep the wrong times of all entries in between.
+ *
+ * The offset is changed when the clocks have disagreed with it for five seconds. Clocks that NTP
+ * synchronises take precedence; if there are none, the lower median of a majority counts. A new
+ * leader does not wait if it finds wall time more than two seconds behind the clocks. Its first
+ * entry then begins with a SetWall, so that no command is dated too early.
+ *
+ * The leader records a confirmation within a minute of a node's first entry, and of any command
+ * other than PutNode and TendHolds. At other times it checks the offset but records nothing, since
+ * a later confirmation would not change which leases end sooner, or which nodes have run through an
+ * outage.
  */
 enum {
     DIFFERS_MS = 1000, /* larger differences are corrected, */

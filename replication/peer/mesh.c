@@ -10,6 +10,15 @@
 #include "replication/peer/handshake.h"
 #include "replication/peer/mesh_state.h"
 
+/*
+ * The connections between the nodes (mesh.h).
+ *
+ * Messages travel in typed frames of bounded size. After the TLS handshake, each side sends a Hello
+ * with its incarnation and its node id, which must match the certificate. With a roster, the port
+ * also answers hosts that show a join token (server/services/join/joining.h). Peers are checked
+ * again every minute, so a revocation closes a connection.
+ */
+
 enum { LOG_BURST = 1 };
 
 void mesh_set_unauthenticated(struct mesh *m, struct connection *c, bool is_unauthenticated)

@@ -19,6 +19,24 @@
  *
  * Each way out keeps the old files in replaced-* in the data directory, and puts them back if it
  * fails.
+ *
+ * The threats to the set-up page of such a node, and the defence against each:
+ * - An attacker makes the page appear: Only damage to the node's own files does that, or a removal
+ *   that an authenticated member reports.
+ * - A password or token of the old cluster: Only the code from the log signs in. Without it, the
+ *   page says that the node cannot serve, but not why.
+ * - The page appears on a router's WAN: It listens where the dashboard did, and not at all if HTTPS
+ *   is off. Only a node that cannot read `node.yaml` listens on all addresses, like a new one.
+ * - A step reads another file: A daily backup is chosen by its name within one directory, and no
+ *   step returns a file.
+ * - A repair destroys the only copy: The old files are moved, and come back if the step fails or
+ *   the power is cut. A token in the environment is not used. `replaced-*` keeps the old keys and
+ *   secrets until you delete it, or the disk runs short.
+ * - A damaged or removed node ousts its cluster: Recovery and restore are refused while a member
+ *   listens at an IPv4 address from `places`, the database or `node.yaml`, and unless forced, while
+ *   a DHCP server answers. A removed node cannot recover here.
+ * - A damaged roster stops another node: A key counts as revoked only if the roster from the log
+ *   lacks its node.
  */
 
 enum { STEP_MAX = 256 };

@@ -22,6 +22,8 @@
  * from the node's Hello.
  *
  * The node restarts to take the new address, unless it would then stop serving for lack of quorum.
+ *
+ * The exact address in node.yaml is accepted on any interface, so that it can move to a bridge.
  */
 
 static const char interface_file[] = "interface";

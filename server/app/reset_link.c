@@ -16,6 +16,19 @@
  * People forget to remove such a variable, and more of them can read a log than change an
  * environment. So a number is stored as spent before its link is logged. A node that starts without
  * data cannot know the spent one, and spends the number without a link. A fenced node knows it.
+ *
+ * The threats, and the defence against each:
+ * - Somebody on the network, or a lesser role: No request, setting or hook makes such a link. Its
+ *   code is in no response and no event.
+ * - Somebody who only reads the log, while the variable stays set: The number is stored in the file
+ *   `reset-link` before the link is logged, and gives no second one, even if the first was never
+ *   used. If the file cannot be written or read, there is no link. A start without the variable
+ *   forgets the number.
+ * - A guessed link, or one in an old log: It has 128 random bits, and works once, at this node, for
+ *   an hour or until the process ends. Wrong ones count towards the lockout of their address.
+ * - A reset that nobody notices: The event `reset-link-created` is stored once there is quorum, if
+ *   the node runs until then. Changes have the author `reset link at ADDRESS`.
+ * - A password typed into the variable: Only numbers are accepted, and another value is not logged.
  */
 #define VARIABLE "LEASEHOLD_FORGOT_PASSWORD"
 

@@ -8,6 +8,9 @@
  * as the router that it ran on.
  *
  * It sends one probe at a time: for a new address at once, and for each again now and then.
+ *
+ * Where `conflict-detection` allows it, each spare address is probed again every ten minutes. The
+ * leader does not take a returned address as a spare again until a client has had it.
  */
 enum {
     AGAIN_MS = 10 * 60 * 1000,

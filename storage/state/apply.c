@@ -20,6 +20,14 @@
  *
  * This code is deterministic: it reads only the entry and the state, and no clock, local
  * configuration or random source. So all nodes that apply the same entries have the same rows.
+ *
+ * docs/internals/PROTOCOL.md lists the refusals of the commands that concern leases. PutSettings
+ * comes from `leasehold settings apply` or from the first start. It is STALE if it is not the
+ * successor of the current version, INVALID if the document is, and in CONFLICT if it collides with
+ * a reservation that was made by command.
+ *
+ * A command that was already applied yields REPEATED, or DONE if the state is what it would have
+ * produced. So a command that is resent after a leader change still gets its result.
  */
 
 /* Records the event of a settings change, with author and comment escaped. */

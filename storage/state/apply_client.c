@@ -8,7 +8,19 @@
 #include "storage/state/apply_event.h"
 #include "storage/state/naming.h"
 
-/* Applies the commands for IPv4 leases: Bind, Release, Decline, Quarantine and Expire. */
+/*
+ * Applies the commands for IPv4 leases: Bind, Release, Decline, Quarantine and Expire.
+ *
+ * Anyone can answer an ARP probe from any MAC address. That is why a Quarantine ends no lease, and
+ * why neither one host nor many can quarantine a whole pool.
+ *
+ * A client's classes depend on its message, which apply does not see. So a Bind carries the version
+ * of the settings by which the origin has classified the client.
+ *
+ * An old DECLINE is ignored like an old RELEASE. If it were obeyed, the client would keep using the
+ * address, and another would get it after the quarantine. Ignoring a DECLINE costs one more round,
+ * in which the client gets the address, finds the conflict and declines again.
+ */
 
 /* How long a client's message may cross the reply to an earlier one in flight. */
 enum { CROSSING_MS = 60000 };

@@ -2,6 +2,11 @@
 
 #include "storage/state/naming.h"
 
+/*
+ * The events of a lease are recorded in the same transaction as its change. Apply numbers them, so
+ * the numbers are the same on every node, and the digest covers the numbering.
+ */
+
 bool apply_wants_event(const struct apply_context *a, enum lease_event_kind kind)
 {
     return kind != LEASE_EVENT_RENEWED ||

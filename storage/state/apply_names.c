@@ -6,7 +6,18 @@
 #include "storage/state/naming.h"
 #include "storage/store6.h"
 
-/* Applies the commands for DNS names: NameLeases, TakeName and NamesDone. */
+/*
+ * Applies the commands for DNS names: NameLeases, TakeName and NamesDone.
+ *
+ * New settings take effect in steps. The PutSettings entry does the first, and NameLeases the rest.
+ * Progress is replicated, so a new leader resumes. The rows of a zone or server that has left the
+ * settings become removals.
+ *
+ * When a client gets or renews a lease with a numbered name, the leader probes the addresses of the
+ * plain name, and proposes TakeName if none of them answers. The command is STALE if a holder has
+ * arrived or renewed since the probe began. In the same way, a name that a machine's addresses
+ * share leaves the silent ones, such as a second interface or the lease of an earlier start.
+ */
 
 enum {
     /* Work budget of one step of renaming after a settings change, in addresses visited. All nodes

@@ -13,8 +13,20 @@
 #include "storage/state/row_changes.h"
 #include "storage/store6.h"
 
-/* Applies the commands of operators: reservations, the deny list, their names for clients (labels),
- * revocation and import of IPv4 leases, and changes of cluster membership. */
+/*
+ * Applies the commands of operators: reservations, the deny list, their names for clients (labels),
+ * revocation and import of IPv4 leases, and changes of cluster membership.
+ *
+ * Reservations in the settings are replaced with the settings. A reservation that is made by
+ * command has its own row. Its id comes from the origin, and its version is the log index of its
+ * last change. A change names the version that it is based on, so of two concurrent changes the
+ * first in the log wins, and the other is STALE. New settings that conflict with these rows are
+ * refused. If new settings merge two subnets, a client may have two such rows in one, and the older
+ * one counts.
+ *
+ * A reservation of either kind can be global. It is then the client's reservation wherever the
+ * client has no other, and owns its name in every zone.
+ */
 
 static const struct operator_reservation *find_reservation(
     const struct apply_context *a, uint64_t id)

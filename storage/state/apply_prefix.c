@@ -5,8 +5,32 @@
 #include "storage/state/naming.h"
 #include "storage/state/prefix_state.h"
 
-/* Applies the changes of named prefixes: by PutPrefix, by new settings, and by time. None of them
- * changes a lease, so their cost does not depend on the number of leases. */
+/*
+ * Applies the changes of named prefixes: by PutPrefix, by new settings, and by time. None of them
+ * changes a lease, so their cost does not depend on the number of leases.
+ *
+ * A value has three states:
+ * - `current`, until it is replaced or its preferred lifetime ends. Bind6 accepts any lease that
+ *   ends within the value's valid lifetime. Its leases have DNS names and routes.
+ * - `ending`, until its valid lifetime ends. Bind6 accepts only renewals, with the same limit. Its
+ *   leases have routes, and DNS names until the IA has been given its current addresses. A subnet
+ *   or pool with `retire` is a value without a name, which starts in this state.
+ * - `ended`, until it is forgotten. Bind6 accepts nothing, and there are no names or routes.
+ *
+ * Apply advances the states after each entry, and the leader writes an entry when a change of state
+ * is due. A measured outage counts against the lifetimes, but the age of a restored backup does
+ * not. New settings delete the values that they would refuse. Each change of a prefix forgets its
+ * ended values that have no rows, and the oldest ones if it has more than 64 former values.
+ *
+ * The holds in a former value do not count against the 64 leases of a client. When such a hold
+ * ends, its row is deleted. DNS names follow a change in steps, as after new settings.
+ *
+ * When quorum returns, the stored lifetimes may be long over. So if an entry finds that the
+ * preferred lifetime of a current value ended more than two seconds ago, the value stays current
+ * for another 15 seconds, with its lifetimes unchanged. In that time the loans are recorded, and a
+ * node stores what the router or the script says. Meanwhile no node with quorum gives or withdraws
+ * a lease in that value: it does not answer a message that asks for such a lease.
+ */
 
 enum {
     FORMER_VALUES_MAX = 64, /* of one name */

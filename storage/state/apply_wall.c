@@ -6,6 +6,10 @@
  * If NTP-synchronized clocks confirmed the offset at two moments, the real time between them is
  * known. The part of it that cluster time did not count was an outage of all nodes. Leases that
  * were renewed before the outage are older than they appear, by that amount.
+ *
+ * A SetWall is STALE if the offset has changed since it was proposed, or if the current period did
+ * not start before this entry. Each offset applies to the period that it starts, so past times are
+ * shown as they were then.
  */
 enum {
     DOUBT_MS = 5000,   /* allowance for the error of synchronized clocks, at both ends */

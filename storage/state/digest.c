@@ -4,6 +4,17 @@
 #include "base/writer.h"
 #include "storage/state/rows.h"
 
+/*
+ * Computes the state digest (digest.h).
+ *
+ * The digest is a 128-bit multiset hash, and is updated in the same transaction as each change. A
+ * node whose digest differs from the leader's reports this, moves its database aside and exits. It
+ * rebuilds the database from snapshot and log at its next start.
+ *
+ * `leasehold verify` recomputes the digest from the rows in SQLite, and compares the digests that
+ * all nodes report in their status messages.
+ */
+
 /* Buffer for serializing one member: the letter of its kind, then its content. Letters are never
  * reused for another kind. */
 struct form {

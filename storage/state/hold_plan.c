@@ -3,8 +3,23 @@
 #include "storage/state/hold_pool.h"
 #include "storage/store_surplus.h"
 
-/* The leader's search for holds to tend. Apply checks each item again, so no mistake here can free
- * an address early. Each call does bounded work, because no client is answered meanwhile. */
+/*
+ * The leader's search for holds to tend. Apply checks each item again, so no mistake here can free
+ * an address early. Each call does bounded work, because no client is answered meanwhile.
+ *
+ * Holds whose promise has ended are closed to keep a part of each pool free. When a node fails, the
+ * others can at first use only the addresses that are free already. So the leader closes the holds
+ * of visitors until seven eighths of a pool are free, and those of regular clients until a quarter
+ * is free, or a tenth in a pair that serves alone. A client counts as a visitor if it never renewed
+ * its lease, or has been away twelve times as long as it kept renewing. So an office PC that
+ * renewed for eight hours keeps its address for four days, and thus over a weekend. With quorum a
+ * visitor still gets its address again, unless another client has it by then.
+ *
+ * The spare addresses of all nodes together take at most a quarter of a pool. A pair that serves
+ * alone keeps the holds of expired leases open for up to a week, and has far more spare addresses:
+ * each server gets two fifths of a pool's unused addresses, up to 256, and `spare` is only the
+ * minimum.
+ */
 enum {
     POOLS_STEP = 32,        /* pools per call */
     RESERVATIONS_STEP = 64, /* reservations per call */

@@ -5,6 +5,22 @@
 #include "storage/lease/name.h"
 #include "storage/store6.h"
 
+/*
+ * The name of an address is the first of these:
+ * 1. The `hostname` of the address's reservation. It needs no lease, unless the settings have
+ *    `reservations: no`.
+ * 2. The `hostname` of the client's reservation, unless another host that matches the reservation
+ *    holds its address.
+ * 3. The label in the Bind. A Bind without one keeps the name, and one with the N flag removes it.
+ * 4. The `hostname` of the lease, if the lease was imported or predates the settings.
+ *
+ * A label gets a numeric suffix if another machine has the name, if it belongs to a reservation or
+ * to `records`, or if it is protected. Each Bind assigns the plain name if that has become free. A
+ * machine is a reservation with all its MAC addresses, else a DUID, else a MAC address. Its
+ * addresses that request the same label share one name, and the DHCID of the first. A name has at
+ * most 16 addresses.
+ */
+
 enum {
     NUMBERS_IN_TURN = 16, /* suffixes that are tried sequentially */
     NUMBER_MAX = 1 << 30,

@@ -8,6 +8,29 @@
 #include "storage/state/name_move.h"
 #include "storage/store6.h"
 
+/*
+ * When the DNS name of an address ends or moves (naming.h).
+ *
+ * A name ends in the entry that ends its lease. When only the promise has ended, Expire removes the
+ * name and leaves the hold, but neither a new claimant nor the built-in DNS server waits for that
+ * Expire. TakeName lists addresses that answered no probe, and each of them has no name until its
+ * client's next Bind. In this way a lease can also lose the name that its client's reservation gave
+ * it.
+ *
+ * A reserved name moves with its host. A reserved address without a lease does not have the name
+ * while a lease of that host has it in the same network and family. An IPv6 address loses the name
+ * once its IA has got the reserved address in that subnet, although its lease runs on.
+ *
+ * With DDNS, the row also records whether the DNS server has the name. An ended name leaves a
+ * removal row until NamesDone confirms the removal. Each pending change has a higher version than
+ * the last, so a removal precedes its replacement. If the server reports that the name belongs to
+ * someone else, the client gets the next suffix, at most eight times, and keeps that suffix while
+ * it requests the same label. While there are 2048 more pending removals than leases and names,
+ * clients get no new names.
+ *
+ * The result of a Bind includes the name, for the ACK.
+ */
+
 /* Bounds the table while a DNS server is down: clients get no new names if pending deletions exceed
  * the leases and names by this many. The second is from before FEATURE_SURPLUS. */
 enum { LEAVING_MAX = 1 << 11, LEAVING_MAX_FORMERLY = 1 << 18 };

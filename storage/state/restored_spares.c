@@ -2,6 +2,16 @@
 
 #include "storage/state/hold_pool.h"
 
+/*
+ * Frees the spare addresses of a restored backup (restored_spares.h).
+ *
+ * The old cluster had quorum for most of the time after the backup, and so used its spare addresses
+ * last. They are therefore freed and given out first, except in a large IPv6 pool. Spare addresses
+ * that were already closed stay held for the clients that have got them since, and a client in
+ * INIT-REBOOT adopts such an address after a probe. Meanwhile the pool has fewer addresses for new
+ * clients.
+ */
+
 /* A former hold shows that the address was lent. In a large IPv6 pool, any other one is safer. */
 static bool can_free(const struct store *s, const struct hold_row *row)
 {

@@ -8,6 +8,13 @@
 #include "storage/state/naming.h"
 #include "storage/store6.h"
 
+/*
+ * Applies a change set of reservations (row_changes.h).
+ *
+ * Each change of a change set is recorded as an event with its former value. For these events, the
+ * set also lists the edits of the settings' reservations, if the entry has room for them.
+ */
+
 static const struct operator_reservation *find(const struct apply_context *a, uint64_t id)
 {
     return reservation_table_find(operator_reservations(a->s->map), id);

@@ -1,6 +1,27 @@
 """The files of build/dist on a Debian 13 that boots its own kernel, by the commands of the manual.
 
 Each class has one machine, and its tests go on from where the one before has left that.
+
+`tests/install host` boots Debian 13 in qemu without KVM, and gives it the amd64 files of `build/dist`. With AppArmor
+enforcing, it runs the README's install lines, the demo, the system tests that use real clients, and INSTALL.md under
+Docker and under Podman with each Compose program. The package and each engine go through a power cut. For the demo and
+the system tests, the machine's clock counts instructions, so their time limits apply however slow the emulator is.
+`PYTEST_ADDOPTS='-k TestDocker' tests/install host` runs one of the five machines. The machine's disk stays in
+`build/host`; remove it to get Debian's updates. Only `system.boot6` and `system.small_routers` have real clients and
+stay outside, because they would boot large machines inside the emulated one.
+
+A booted host differs from a chroot in these ways, and a new test has to allow for them:
+- AppArmor confines dhclient and many servers by their paths. So the tests run programs that are unpacked below
+  `build/`, and change no profile.
+- An installed package starts its service, or becomes ifupdown's DHCP client. Servers and dhclient are unpacked, and
+  udhcpc is called through `busybox`.
+- `/tmp` is in memory on Debian 13, and a node warns of data there. The lab then uses `/var/tmp`. If you set `TMPDIR`,
+  it must be on a disk.
+- A new network namespace inherits `rp_filter`, forwarding and the settings of ARP. The lab resets them to the kernel's
+  defaults.
+- udev changes the MAC addresses of new interfaces, and Docker's firewall drops bridged packets. Interfaces and bridges
+  are made inside the lab's namespaces.
+- Mounts are shared. The tests mount over system directories only below `ip netns exec` or `unshare --mount`.
 """
 import contextlib
 import json

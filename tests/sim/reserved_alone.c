@@ -7,6 +7,30 @@
 #include "sim/lan.h"
 #include "sim/node.h"
 
+/*
+ * Why a reservation alone is not enough without quorum. A majority has stored the reservation, so
+ * it looks safe to serve it under the following rule: the address of a removed or changed
+ * reservation goes to nobody else until every member has applied that entry, and one short lease
+ * has passed. The last node would then give short leases of reserved addresses, after a probe. But
+ * this sequence breaks the rule, with IPv4 addresses, IPv6 addresses and prefixes alike:
+ * 1. Address A is reserved for client C. An image of node 1 is taken.
+ * 2. The reservation is removed. All three nodes apply that, and the short lease passes.
+ * 3. Client D gets A, by a reservation or from the pool.
+ * 4. The power fails. Node 1 is restored from its image, and starts while nodes 2 and 3 are down or
+ *    out of reach.
+ * 5. C asks. Node 1 has the reservation, and D answers no probe: it is still booting, is asleep, or
+ *    is behind a relay. C gets A.
+ * 6. D gets no answer, and goes on using its unexpired lease, as RFC 2131, 3.2 allows. A has two
+ *    clients.
+ *
+ * In step 5, node 1 has the same disk and the same input as after a power cut right after step 1,
+ * which is the case that the rule is meant for. So no rule can serve in one case and be silent in
+ * the other. The wall clock does not tell them apart either: a host without an RTC takes it from
+ * the disk. The same happens without any image, if node 1 starts alone after it was removed while
+ * down, after the cluster was restored or recovered without it, or after an operator has overridden
+ * the wait.
+ */
+
 enum { UNANSWERED_S = 2 }; /* a node with quorum would have answered by then */
 
 /* Returns the address that an operator has reserved for @hardware, or IP4_ANY. */

@@ -1,4 +1,25 @@
-"""What every scenario shares: where the server is, the lab, and the network's settings."""
+"""What every scenario shares: where the server is, the lab, and the network's settings.
+
+There are two kinds of cluster:
+- The usual cluster is made by `leasehold setup` and `join`. Use it for a new test. The fixture `cluster` has the
+  settings of the set-up. `serving(settings)` and `usual_lab()` apply a test's own settings as version 2, with the
+  set-up's `without-quorum`, `spare` and `headroom` unless the test sets them. So some addresses below the middle of
+  each pool are spares, and a released address stays held for a moment. Each node has one interface, and HTTPS.
+- `offline_ca_lab()` and `serving_with_offline_ca(settings)` write `node.yaml` by hand, take certificates from
+  `leasehold pki`, and add nothing to the settings. Take them to change `node.yaml`, to run an older program, to cut the
+  peers' network apart from the LAN, or for a LAN without IPv4.
+
+`node.wait_until(lambda status: status["majority"])` fails with the node's last status and the end of its log.
+`wait_for(condition)` returns `None` when its time is over. The "Captured log" of a failed test then shows the
+condition's variables, and what the functions that it called last returned. The output also has each node's last 40
+lines before the failure.
+
+`families="6"` or `"46"` adds IPv6, without duplicate address detection. `rawclient.py` and `rawclient6.py` play clients
+and relays with a codec that is independent of the server's. Three kinds of faults need our own tools.
+deploy/lab/wire.py loses, delays and reorders frames, because not every kernel has netem. `disk.c` makes a disk fail,
+because there may be no device mapper. `skew.c` changes clocks, because libfaketime leaves the kernel's timestamps of
+datagrams unchanged.
+"""
 import contextlib
 import json
 import logging

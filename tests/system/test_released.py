@@ -2,6 +2,10 @@
 
 The first nodes run the program of LEASEHOLD_OLDER: that of today, which then can apply what that release could and no
 more, or the release's own.
+
+Three nodes of the old version start on the recorded directories, and are upgraded one by one under load. The last node
+rebuilds its database from the old log. The nodes' clocks continue from the time of the release, so leases and
+certificates are valid.
 """
 import glob
 import json

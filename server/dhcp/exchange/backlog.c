@@ -20,6 +20,9 @@
  * its peers would answer its clients as well. With just a larger socket buffer, renewals would wait
  * behind the flood. Deferring SQLite's writes until after the storm would save a sixth of the CPU,
  * but leave SQL behind and delay later clients.
+ *
+ * A quarter of the exchanges that may wait for the log is reserved for known clients, so a flood of
+ * unknown clients delays no renewal.
  */
 enum {
     LATE_MS = 10,     /* a message that spent this long in the socket is late */

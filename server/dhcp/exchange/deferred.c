@@ -17,6 +17,22 @@
  * same client replaces it, and so does one from another client that finds no free slot.
  *
  * A message that waits for a recall (recall.c) is kept and retried in the same way.
+ *
+ * A NAK is in no log, so if a peer stops within five seconds of sending one, the client gets a
+ * second reply. That is safe, because an ACK still needs a committed lease.
+ *
+ * Suppose that node 1 is the leader, has sent an OFFER, receives the REQUEST, and is killed.
+ * - Before the entry reached another disk. There is no lease and no ACK. Nodes 2 and 3 received the
+ *   REQUEST too, and kept it. Within about a second one of them leads, and after 1.5 s node 1 no
+ *   longer counts as serving. The next node in order proposes the Bind. It answers with the server
+ *   identifier that the client selected, because the client would ignore any other.
+ * - After the entry reached a majority, but before the ACK. The new leader has the entry, and
+ *   commits it with the first entry of its own term. The node that takes over finds that the lease
+ *   is already this client's, and sends the ACK. Binding it again shortens nothing.
+ * - After the ACK. A majority has the lease, so every future leader has it.
+ * - While a follower was waiting for a forwarded command. The follower cannot know whether it
+ *   committed, and resends it to the new leader with the same origin, boot id and sequence number.
+ *   A duplicate changes nothing.
  */
 enum {
     DEFERRED_SLOTS = 1024,

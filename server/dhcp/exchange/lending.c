@@ -22,6 +22,21 @@
  * Its disk may turn read-only while it is alone. So it saves beforehand that the file may be
  * partial. It can then still lend within the holds of known and reserved clients, because a process
  * that finds such a file makes all those holds wait for the unlisted loans.
+ *
+ * The Bind that records a loan is timestamped just after the last entry that the node had applied
+ * when it answered. If the lease has been renewed since that timestamp, it keeps the next hop,
+ * relay data, host name and DNS name of that renewal. The exception is a renewal since which
+ * cluster time has stood still, because that renewal preceded the loss of quorum. When quorum
+ * returns, the leader ends no lease and no DNS name until the nodes have recorded their loans, or
+ * ten seconds have passed.
+ *
+ * A node already answers by loans when its majority needs a peer that is stopping or disconnected,
+ * so no client waits for the failure to be detected. It does the same while its majority needs a
+ * disk that hangs, and while a pair has no leader.
+ *
+ * A client whose lease had ended before quorum was lost has no DNS name during its loan. A node
+ * that starts without quorum, and has no lasting run, answers only DNS queries and requests for
+ * options.
  */
 enum {
     RECORDS_MAX = 96,  /* proposed at once; with EXCHANGES_MAX, less than PROPOSALS_MAX */

@@ -7,6 +7,19 @@
 #include "base/own.h"
 #include "storage/store6.h"
 
+/*
+ * Reports loans to the lease history (stays.h).
+ *
+ * The lease history learns of loans by a PutStay, which is proposed before the Bind. It reports the
+ * time before the Bind, and each loan that has ended by then. A later message or PutStay of the
+ * client can overtake it; the PutStay then shortens the row that these have ended. If a restart or
+ * the bound on their number has lost such records, a PutGap says so.
+ *
+ * Neither command is ever refused, and they change no lease, hold or name, and nothing that the
+ * digest covers. After a timeout, either is proposed again with the same times, by which the store
+ * recognises an attempt that it has already applied.
+ */
+
 enum { SHORT_MS = 2000 }; /* a loan that is recorded so soon gets no row of its own */
 
 void stays_init(struct stays *t)

@@ -16,6 +16,14 @@
  * Its sandbox may write nowhere else, so backups on another disk are made by a systemd timer. That
  * run leaves its result in a file, because a request could not report that the node was down. A
  * missing run raises no alert, since the node cannot know the timer's schedule.
+ *
+ * The threats to these backups, and the defence against each:
+ * - An admin has a node write or read another file: The directory of the daily backups is fixed,
+ *   and no setting names a path. A download chooses among the files of the rotation, by name.
+ * - A flipped bit spoils every backup: Each is restored on trial. A row is repaired only if the
+ *   digest then agrees. A flip that leaves a valid row of history is not noticed.
+ * - Backups fill the disk: They keep to a share of the node's space, and none is written into its
+ *   reserve.
  */
 
 bool daily_is_due(const struct backup_record *record, struct daily_clock clock)

@@ -15,6 +15,18 @@
  *
  * The request is a JSON object with `secret`, `address`, `clock_ms` and `level`. The answer has
  * `refusal`, a sentence; or `wait`, after which the node asks again; or what its files need.
+ *
+ * Some threats to a join, and the defence against each (docs/internals/THREATS.md has the others):
+ * - An attacker who keeps a node busy: It can complete a TLS handshake, but only with a 256-bit
+ *   elliptic-curve key, and is cut off after a few kilobytes.
+ * - A token in a shell's history or a container's environment: It is worthless once used.
+ *   `leasehold join -` keeps it out of the process list.
+ * - A join that is cut off: The node is added only when it runs, and votes only when it has caught
+ *   up. If it is silent an hour after it showed the token, and never voted, the leader takes it
+ *   out.
+ * - A survivor that has missed a join: The first join by token after the recovery skips a hundred
+ *   ids, so the missed id is not given again. From then on, the missed node counts as removed.
+ * - A wrong clock: A join is refused at a difference of five minutes.
  */
 enum {
     CLOCK_TOLERANCE_MS = 5 * 60 * 1000,

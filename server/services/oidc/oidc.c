@@ -16,6 +16,24 @@
 #include "server/services/oidc/id_token.h"
 #include "server/services/oidc/provider.h"
 
+/*
+ * The threats to a sign-in, and the defence against each:
+ * - A forged ID token: It is accepted only from the token endpoint, over verified TLS, and signed
+ *   with an RSA or ECDSA key that the provider publishes at that moment. `none` and HMAC are
+ *   refused.
+ * - A token for another client or sign-in: `iss`, `aud`, `azp`, `nonce` and the times are checked,
+ *   with a minute of tolerance. The user info must have the same `sub`.
+ * - A stolen code, or a forged or replayed return: PKCE and `state` bind it to a cookie of the
+ *   browser that began, for one use within five minutes. A wrong `state` or code counts towards the
+ *   lockout of the address.
+ * - Leaked tokens or secrets: The provider's tokens are dropped after the sign-in. They, the code
+ *   and the client secret appear in no log, response or table.
+ * - A person who takes another's name: The log has the provider's permanent ID beside the name
+ *   (`event=signed-in`, `subject`).
+ * - A provider that hangs or sends garbage: A step gets 10 seconds. Responses and waiting sign-ins
+ *   are limited (LIMITS.md). DHCP, links and tokens are not affected.
+ */
+
 enum { LOG_BURST = 100, LOG_INTERVAL_MS = 1000 };
 
 struct oidc {

@@ -21,6 +21,9 @@
  * zone matches the rows.
  *
  * component_histories [SEEDS [FIRST]] runs more seeds than the test suite.
+ *
+ * The logs have clients that are hard to tell apart, late and repeated requests, and operator
+ * commands.
  */
 enum {
     ENTRIES = 300,

@@ -9,6 +9,10 @@
  * Each node has a share of the addresses, which it offers without asking, and claims all others
  * from its peers first. When the pools run low it claims its own share too, so that the peers know
  * what is on offer if this node restarts. Like offers, claims are soft state.
+ *
+ * Claims do not wait for a witness, because it makes no offers. Its share of the addresses stays
+ * its own, so that all nodes agree on the shares; the servers claim those addresses from each
+ * other.
  */
 enum claim_state {
     CLAIM_PENDING, /* this node is waiting for its peers */

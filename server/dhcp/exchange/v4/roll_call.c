@@ -3,6 +3,15 @@
 #include "proto/dhcp/discover.h"
 #include "server/dhcp/exchange/v4/parts.h"
 
+/*
+ * The roll call before a recovery (server/dhcp/exchange/roll_call.h).
+ *
+ * The node calls an unreachable member by three broadcasts on each link. A member may not answer if
+ * it has a version before 0.7, or is on another segment, as one that serves only DHCPv6 relays may
+ * be. A witness has no links, and so hears nobody. A member also counts as heard for 30 seconds
+ * after a DHCPv4 client has selected an offer that the member made while it was unreachable.
+ */
+
 /* The chaddr tells a call from its answer. The xid of both is the id of the called node. */
 static const uint8_t call_mac[DISCOVER_MAC_SIZE] = { 0x02, 'L', 'H', 'w', 'h', 'o' };
 static const uint8_t answer_mac[DISCOVER_MAC_SIZE] = { 0x02, 'L', 'H', 'y', 'e', 's' };

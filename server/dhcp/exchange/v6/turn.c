@@ -1,7 +1,14 @@
 #include "server/dhcp/exchange/v6/parts.h"
 
-/* DHCPv6 failover and load sharing: decides whether this node answers a message now, and keeps the
- * soft state that the decision needs. The rules are in server/dhcp/policy/v6/responder6.h. */
+/*
+ * DHCPv6 failover and load sharing: decides whether this node answers a message now, and keeps the
+ * soft state that the decision needs. The rules are in server/dhcp/policy/v6/responder6.h.
+ *
+ * All nodes share one DUID and receive every message, even a RENEW. So the failover order always
+ * decides which node answers, by `delay-threshold` and a hash of the client's DUID. If that node
+ * has committed nothing after two seconds, the others answer. They do not answer with a lease that
+ * has come free only since then, because the first node may have refused the client for lack of it.
+ */
 
 static bool was_seen(const struct exchanges *x, const struct exchange6 *e)
 {

@@ -4,6 +4,17 @@
 #include <stdio.h>
 #include <string.h>
 
+/*
+ * The threats to the set-up code, and the defence against each:
+ * - An attacker comes first: Without the code, the server gives out the page's files and says that
+ *   it waits. There is no default password.
+ * - A guessed code: It has 60 random bits, and wrong ones lock the address out, as tokens do. They
+ *   neither spoil the code nor fill the log.
+ * - A code in an old log: It works once, for an hour, and only until the process ends or becomes a
+ *   node. A new one is logged when somebody opens the page. Using a new code ends the session of
+ *   the previous one.
+ */
+
 enum { DIGITS = 12 };
 
 /* Codes have no I, L or O, so these are misread digits. */

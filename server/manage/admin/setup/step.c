@@ -11,6 +11,19 @@
 #include "server/manage/admin/http/deputy.h"
 #include "server/services/outbound/program.h"
 
+/*
+ * The threats to the steps of the set-up, and the defence against each:
+ * - A hostile upload: It is read only from an admin, up to a limit (LIMITS.md), by a child process
+ *   with a time limit. Repeated includes and dnsmasq's nested `tag-if` lines have a budget, and XML
+ *   may define no entities, so a small upload cannot multiply. It is stored in a private directory
+ *   while the step runs, and in the browser tab's session storage until the switch-over.
+ * - A second set-up: Once the node runs, the steps need the role `admin`. After the switch-over
+ *   they are refused.
+ * - Two servers give out one address: The switch-over and a restore first probe this node's links,
+ *   and refuse while a server answers. The switch-over also probes by DHCPv6 where the settings
+ *   serve it, and names the relayed networks, which it cannot probe.
+ */
+
 enum { STEP_MS = 5 * 60 * 1000, OUTPUT_MAX_MB = 64, VARIABLE_MAX = 128, ESCAPED_MAX = 1024 };
 
 static FILE *open_memory(void)

@@ -26,6 +26,26 @@
 #include "server/manage/admin/status/verdict_nodes.h"
 #include "server/manage/admin/status/waits.h"
 
+/*
+ * To add an alert, write a row and a condition. The command line, the dashboard, metrics and
+ * notifications need no change.
+ * 1. Add the row to server/manage/admin/status/alerts.def, below a fitting heading.
+ *    server/manage/admin/status/alert_spec.h explains the optional members, such as `.is_critical`,
+ *    `.effect` and `.delay`. The two names are its kind and its id, which are usually equal. Advice
+ *    on a cluster in which nothing has failed needs `.is_intended`, or an upgrade turns `status
+ *    --check` to a warning. A step names its job in server/manage/admin/status/jobs.def, which has
+ *    the command for a terminal and the button for the dashboard.
+ * 2. Write the condition in this file, and call it from check_all(). It reads only the status,
+ *    whose members are in status.def. If an event reports the same, share its threshold. It names
+ *    what the alert is about by alerts_about(), fills in the text, as by alerts_set_number(), and
+ *    ends with alerts_raise().
+ * 3. Add a case to `each_thing_that_is_wrong_has_its_sentence` in tests/unit/admin/test_alerts.c: a
+ *    part of the healthy status, its replacement, and the expected line.
+ * 4. Run `tests/lint/check_alerts --write .`, which checks the row and regenerates ALERTS.md and
+ *    the Prometheus rules. Then build, and run `ctest --test-dir build/dev -R
+ *    'alerts|notify|verdict'`. Add a line to the changelog.
+ */
+
 enum { RELAY_MS = 3600000 }; /* a relay's alert lasts this long after its last message */
 
 static const char *text_of(const char *text)
