@@ -16,8 +16,15 @@
 #include "server/services/pki/trust.h"
 #include "server/services/pki/web_files.h"
 
-/* `tls: auto` in the server process: connects server/services/join to the mesh, and has a worker
- * save the roster, renew the certificates, and read what programs must trust. */
+/*
+ * `tls: auto` in the server process: connects server/services/join to the mesh, and has a worker
+ * save the roster, renew the certificates, and read what programs must trust.
+ *
+ * If the node has followed its host to another address, its HTTPS certificate names that address
+ * from the start. After an edit of node.yaml, the certificate is renewed as soon as the node has
+ * quorum. Just after the set-up page, that waits for an hour or a restart, because the browser
+ * would refuse another certificate.
+ */
 
 enum {
     RENEW_MS = 60 * 60 * 1000, /* between two looks at the certificates */

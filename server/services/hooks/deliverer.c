@@ -22,6 +22,8 @@
 #include "server/services/outbound/secret.h"
 #include "storage/db/event_store.h"
 
+/* A webhook that asks for a longer delay by Retry-After gets that delay before the next attempt. */
+
 enum {
     READ_MS = 5000,  /* time limit of a database read */
     UNREAD_MS = 100, /* retry interval for events that are not yet committed to SQLite */

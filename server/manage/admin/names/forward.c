@@ -155,7 +155,8 @@ static bool has_loopback(const struct dns_nodes *nodes)
     return false;
 }
 
-/* Uses local-zone "transparent", because "nodefault" has no effect below a built-in zone. */
+/* Exempts the zones from DNSSEC validation, rebinding protection and Unbound's built-in empty
+ * zones. Uses local-zone "transparent", because "nodefault" has no effect below a built-in zone. */
 static void print_unbound(const struct forward *f)
 {
     (void)fputs(

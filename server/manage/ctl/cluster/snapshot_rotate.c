@@ -18,7 +18,8 @@
 #include "storage/state/recluster.h"
 
 /* `leasehold snapshot rotate`, which the systemd timer runs: saves a snapshot of this host's node,
- * deletes the oldest ones, and records the result for the node's alert. */
+ * deletes the oldest ones, and records the result for the node's alert. If node.yaml cannot be
+ * read, the data directory is unknown, so that failure is not recorded and raises no alert. */
 
 enum { KEEP_DEFAULT = 14, KEEP_MAX = 10000 };
 

@@ -15,9 +15,6 @@
  * Resolvers may cache an answer for `ttl`, and a negative one for five seconds. A node that is
  * catching up leaves queries to the others. A node without quorum answers from its own data. A name
  * then lasts for the whole hold of its lease, because the node cannot record renewals.
- *
- * Reverse zones are cut at octet boundaries, so a /23 has two, and a /26 claims its whole /24. IPv6
- * reverse zones are cut at nibbles.
  */
 
 enum {

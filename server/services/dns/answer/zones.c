@@ -9,8 +9,8 @@
 #include "storage/settings/names.h"
 
 /*
- * A reverse zone covers at least a whole /24. In IPv6, its length is rounded to a multiple of four
- * bits.
+ * Reverse zones are cut at octet boundaries, so a /23 has two, and a /26 claims its whole /24. In
+ * IPv6, the length of a zone is rounded to a multiple of four bits.
  */
 
 /* A run of adjacent reverse zones with the same prefix length. */

@@ -10,7 +10,9 @@
  *   that end would have waited. A gap counts if it lasts a minute, or longer than the alert's
  *   delay.
  * - An alert that is about another node now is sent again after its usual delay. That delay doubles
- *   with each such message of a node, up to five times, until two hours pass without one.
+ *   with each such message of a node, up to five times, until two hours pass without one. So if one
+ *   node of a pair comes back and the other fails, a second "is down" can follow without "Quorum is
+ *   back" in between. The latest message names the host to bring back.
  * - Messages with events are 30 seconds apart, which doubles up to 15 minutes while more events
  *   arrive. Each lists 20 events, and counts the rest.
  * - If a node fails to deliver a message, the next node tries 30 seconds later.
