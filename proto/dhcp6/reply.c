@@ -4,8 +4,8 @@
 #include "proto/dhcp6/option.h"
 
 /*
- * `information-refresh` is at least 600 s, and one day by default. If the settings have no
- * `erp-local-domain`, the server passes on the one that a relay supplies (RFC 6422).
+ * If the settings have no `erp-local-domain`, the server passes on the one that a relay supplies
+ * (RFC 6422).
  */
 
 enum {

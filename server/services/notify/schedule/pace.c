@@ -2,6 +2,13 @@
 
 #include "base/own.h"
 
+/*
+ * A node sends each receiver at most one message in 10 seconds and 30 in an hour, unless they are
+ * critical. A failed message is retried after a second, which doubles up to a minute, or when the
+ * server's Retry-After says. After a permanent error, such as HTTP 401, it is retried every five
+ * minutes.
+ */
+
 enum { MINUTE_MS = 60000, HOUR_MS = 3600000 };
 
 bool pace_allows(const struct pace *p, bool is_critical, int64_t now_ms)

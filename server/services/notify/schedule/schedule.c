@@ -4,6 +4,8 @@
  * When messages are sent. MONITORING.md has the delays of alerts, and pace.h the rate limits and
  * the retries after a failure.
  *
+ * - Some alerts are normal for a while, and wait longer. Those that maintenance causes, such as
+ *   differing receivers, wait for 10 minutes. Those of a set-up, such as no settings, wait an hour.
  * - The end of an alert is sent when it has been gone for a minute. If it returns within two hours,
  *   its next end waits for 10 minutes, and any later one for 30.
  * - If an alert returns before its end was sent, it is sent again once it has stayed for as long as
