@@ -49,6 +49,7 @@
 #
 # To change to another CA:
 # 1. On each node, put both CA certificates into ca.pem, and both revocation lists into crl.pem.
+#    If you lack one of the lists, leave `crl` out of this file until the change is complete.
 # 2. Give each node a certificate from the new CA.
 # 3. Remove the old CA from both files on each node.
 

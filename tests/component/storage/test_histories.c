@@ -23,7 +23,7 @@
  * component_histories [SEEDS [FIRST]] runs more seeds than the test suite.
  *
  * The logs have clients that are hard to tell apart, late and repeated requests, and operator
- * commands.
+ * commands. The records that are compared are the events and the lease history.
  */
 enum {
     ENTRIES = 300,

@@ -19,7 +19,7 @@
  * records. A plain list of what clients were promised must have no overlap, although leases are
  * handed over, also after probes that a renewal has overtaken. Other logs have DNS names, with
  * leases and reservations of both families: each name has one owner, and a toy zone matches the
- * rows.
+ * rows. Within a log, the length of the delegated prefixes and the clients' DUIDs and IAIDs change.
  *
  * component_histories6 [SEEDS] runs more seeds than the test suite.
  */
