@@ -4,6 +4,9 @@
 # user if you can. Mode 644 works too, but lets every user of the host read it, and the node warns with event=key-exposed.
 #
 # Without systemd, write `local` as the log driver for Docker, or `k8s-file` for Podman (both untested).
+#
+# `podman compose` needs podman.socket if docker-compose is installed. podman-compose 1.0.3 cannot start this file: it adds a
+# network of its own to the host's, and Podman refuses that.
 services:
   leasehold:
     image: leasehold:0.8.0

@@ -20,8 +20,9 @@
  * The threats to these backups, and the defence against each:
  * - An admin has a node write or read another file: The directory of the daily backups is fixed,
  *   and no setting names a path. A download chooses among the files of the rotation, by name.
- * - A flipped bit spoils every backup: Each is restored on trial. A row is repaired only if the
- *   digest then agrees. A flip that leaves a valid row of history is not noticed.
+ * - A flipped bit spoils every backup: Each is restored on trial before an older one is deleted. A
+ *   row is repaired only if the digest then agrees. A flip that leaves a valid row of history is
+ *   not noticed.
  * - Backups fill the disk: They keep to a share of the node's space, and none is written into its
  *   reserve.
  */

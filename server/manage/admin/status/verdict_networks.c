@@ -12,7 +12,8 @@
 /*
  * What was seen of a node in a network outlasts a restart of that node, and is forgotten only after
  * all nodes were off. The headline says "All is well so far" while a network has had no client, and
- * after a first sign of a fault.
+ * after a first sign of a fault. A pair with `spare: 0` has the headline "New clients depend on
+ * both nodes".
  */
 
 static const char *const seen_texts[SEEN_KINDS] = {
