@@ -121,7 +121,7 @@ static struct instant raised_at(const struct event_log *r, const struct waiting 
 }
 
 /* After an outage of all nodes, what is stored before the displayed time is corrected keeps a date
- * from before the outage. */
+ * from before the outage. So the events of the cluster wait some seconds for that correction. */
 static bool waits_for_step(struct event_log *r)
 {
     const struct instant now = r->ops.monotonic(r->ops.data);

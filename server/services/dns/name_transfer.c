@@ -6,6 +6,8 @@
 #include "base/hash.h"
 #include "storage/store_names.h"
 
+/* The addresses of a name are probed for two seconds, by ARP, Neighbor Solicitation or ping. */
+
 enum {
     CONFLICT_AGE_MAX_MS = 30000, /* a new leader handles conflicts up to this age */
     PROPOSE_MS = 5000,

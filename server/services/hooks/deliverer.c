@@ -22,7 +22,14 @@
 #include "server/services/outbound/secret.h"
 #include "storage/db/event_store.h"
 
-/* A webhook that asks for a longer delay by Retry-After gets that delay before the next attempt. */
+/*
+ * A webhook that asks for a longer delay by Retry-After gets that delay before the next attempt.
+ *
+ * Under systemd, these keys of the unit limit a program: ProtectSystem and PrivateTmp where it can
+ * write, and ProtectHome where it can be installed. NoNewPrivileges stops setuid and setgid
+ * programs, SystemCallFilter chown, MemoryDenyWriteExecute runtimes with a JIT compiler,
+ * and RestrictAddressFamilies other kinds of sockets.
+ */
 
 enum {
     READ_MS = 5000,  /* time limit of a database read */

@@ -16,6 +16,10 @@
  *
  * "Sent no groups": the claim is missing at the provider, or `groups-claim` or `scopes` is wrong.
  *
+ * "Has the signature algorithm HS256": the client has no signing key at the provider.
+ *
+ * "invalid_scope": the provider offers a scope, but not to this client. Allow it, or set `scopes`.
+ *
  * "Begin again": five minutes have passed, another tab began a sign-in, or the node has restarted.
  */
 

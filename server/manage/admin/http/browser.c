@@ -8,6 +8,9 @@
 /*
  * Sec-Fetch-Site decides whether a request is from our own page, because nginx and Apache replace
  * Host by default.
+ *
+ * A change in a session, and a sign-in, must have the Content-Type application/json,
+ * application/yaml or text/csv. Any other type, like a foreign Origin, gets the status 403.
  */
 
 static const char policy[] =

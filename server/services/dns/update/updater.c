@@ -16,6 +16,8 @@
  *   long.
  * - Reconciliation uses queries, because updates with only prerequisites are logged and may bump
  *   the serial. Queries cannot find the records of ended leases in a restored zone.
+ * - Every name is compared with DNS once an hour, and again when a failed server works again,
+ *   because that server may have come back with an older copy of the zone.
  * - A broken key file raises an alert, and stops no node. A leader without the key sends nothing,
  *   because an unsigned update would fail with a misleading error.
  */

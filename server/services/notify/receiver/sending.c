@@ -9,7 +9,7 @@ static const struct {
     enum outbound_outcome outcome;
     unsigned retry_after_s;
 } failures[] = {
-    /* Healthchecks, which takes five pings a minute */
+    /* Healthchecks, which takes five pings a minute. These answers count as failures. */
     { "OK (not found)",                         OUTBOUND_REFUSED, 0  },
     { "OK (rate limited)",                      OUTBOUND_RETRY,   60 },
     /* the connectors of Teams, which take Slack's format */
