@@ -209,6 +209,15 @@ def test_a_second_card_gets_the_address_by_every_path(lab, node, tmp_path):
     assert obtain(lab, 32).yiaddr == "192.168.77.32"
 
 
+def test_a_warning_reaches_the_command_and_the_import(node, tmp_path):
+    assert ask(node, "PUT", "/v1/settings", "names: {zone: home.arpa}\n" + SETTINGS)[0] == 200
+    table = tmp_path / "hosts.csv"
+    table.write_text("ip,mac,hostname\n192.168.77.45,02:00:00:00:00:45,gate.cam\n")
+    assert "line 2: its DNS name is gate.home.arpa" in ctl(node, "reservation", "import", str(table))[2]
+    assert "its DNS name is gate.home.arpa" in ctl(node, "reservation", "set", "192.168.77.45", "--hostname", "gate.bell")[2]
+    do(node, "reservation", "remove", "192.168.77.45")
+
+
 def test_a_second_card_is_judged_like_the_first(lab, node):
     do(node, "reservation", "add", "192.168.77.41", "--hw-address", "02:00:00:00:00:41")
     both = ("--hw-address", "02:00:00:00:00:40", "--hw-address")

@@ -39,11 +39,11 @@ def test_an_upload_that_cannot_fit_is_refused():
 
 
 def test_a_table_of_reservations_that_cannot_fit_is_refused(node):
-    rows = "".join(f"02:00:00:00:{n >> 8:02x}:{n & 255:02x},pc-{n}\n" for n in range(20000))
+    rows = "".join(f"02:00:00:00:{n >> 8:02x}:{n & 255:02x},pc-{n}\n" for n in range(12000))
     for table in f"mac,hostname\n{rows}", f"mac,tags\n02:00:00:00:00:01,{'a ' * 2000000}\n":
         status, _, text = request(node.path("/run/leasehold/api.sock"), "POST", "/v1/reservations:import?dry-run=yes", table,
                                   {"Content-Type": "text/csv"})
-        assert status == 413 and "has memory for about" in text
+        assert status == 413 and "too little memory" in text
 
 
 def test_a_query_gets_a_share(node):

@@ -244,7 +244,7 @@ static void propose(struct kea_call *c, struct host_change *h, const char *succe
     struct change_set set = { .changes = &h->change, .n = 1, .arena = &h->arena };
     struct http_answer answer = { .body = NULL };
     json_t *done = change_set_run_whole(c->request, &answer, &set);
-    const char *note = h->value.note != NULL ? h->value.note : member_text(done, "note");
+    const char *note = member_text(done, "note");
 
     if (done == NULL) {
         (void)kea_fail_like(c, &answer);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/level.h"
+#include "server/config/names_notes.h"
 #include "server/config/settings_notes.h"
 #include "server/dhcp/exchange/holds.h"
 #include "server/manage/admin/common/bulk.h"
@@ -12,62 +13,21 @@
 
 /* --- the lookup --- */
 
-/* Returns whether @r gives an IPv4 address to a new MAC address while a node that is unreachable
- * may give it to another. */
-static bool waits_for_node(const struct admin_sources *sources, const struct reservation *r)
+static void add_network(struct arena *arena, const struct network_map *map, struct draft *d)
 {
-    const struct reservation *old =
-        network_map_reservation_of_address(store_map(sources->store), r->address);
-    const struct network *network = NULL;
-    struct serving_view view;
-    struct lease row;
-
-    if (network_map_subnet_of(store_map(sources->store), r->address, &network) == NULL ||
-        !lease_table_find(store_leases(sources->store), r->address, &row) ||
-        !lease_is_held(&row, replica_cluster_time(sources->replica)) || r->hw_address.n == 0 ||
-        bytes_equal(r->hw_address, row.hw_address) ||
-        (old != NULL && bytes_equal(r->hw_address, old->hw_address))) {
-        return false;
-    }
-    replica_serving(sources->replica, network->name, &view);
-    return exchanges_hold_waits(sources->exchanges, &view, &row.period);
-}
-
-static const char *note_of(
-    const struct admin_sources *sources, const struct reservation *r, uint32_t subnet_id)
-{
-    const struct network *network = NULL;
-    const struct ip4 address = ip4_is_any(r->address) ? ip4_of(subnet_id) : r->address;
-
-    if (network_map_subnet_of(store_map(sources->store), address, &network) != NULL &&
-        settings_note_is_unmatched(network, r)) {
-        return settings_note_unmatched;
-    }
-    return waits_for_node(sources, r)
-               ? "the host does not get this address yet, because an unreachable node may give it "
-                 "to another client; see `leasehold status`"
-               : NULL;
-}
-
-static void complete(struct call *call, const struct admin_sources *sources, struct draft *d)
-{
-    struct drafts *drafts = call->input;
-    struct arena *arena = &call->arena;
     struct reservation value;
 
     if (reservation_decode(d->change.value.encoded, arena, &value) != 0) {
         arena->is_exhausted = true;
         return;
     }
-    drafts->note = drafts->n == 1 ? note_of(sources, &value, d->change.value.subnet_id) : NULL;
-    if (d->needs_network) {
-        const char *why = reservation_find_network(&value, store_map(sources->store), arena);
 
-        if (why != NULL) {
-            draft_refuse(d, OUTCOME_INVALID, why);
-        }
-        arena->is_exhausted |= reservation_encode(&value, arena, &d->change.value.encoded) != 0;
+    const char *why = reservation_find_network(&value, map, arena);
+
+    if (why != NULL) {
+        draft_refuse(d, OUTCOME_INVALID, why);
     }
+    arena->is_exhausted |= reservation_encode(&value, arena, &d->change.value.encoded) != 0;
 }
 
 static void find(const struct store *store, struct drafts *drafts, struct draft *d)
@@ -100,8 +60,8 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     struct drafts *drafts = call->input;
 
     for (struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
-        if (d->change.value.encoded.n > 0 && (d->needs_network || drafts->n == 1)) {
-            complete(call, sources, d);
+        if (d->needs_network) {
+            add_network(&call->arena, map, d);
         }
         if (!d->is_new) {
             find(sources->store, drafts, d);
@@ -124,12 +84,52 @@ const struct call_task change_look_up_task = { look_up, NULL };
  * one. These get ids by their places, so that a rival in the same set is found at once. */
 struct trial {
     struct call *call;
-    const struct store *store;
+    const struct admin_sources *sources;
+    const struct network_map *map; /* with the settings that there will be */
     struct operator_reservation *rows;
     struct draft **drafts; /* of each row */
     unsigned n;
     uint64_t first_id;
 };
+
+/* Returns whether @r gives an IPv4 address to a new MAC address while a node that is unreachable
+ * may give it to another. */
+static bool waits_for_node(const struct admin_sources *sources, const struct reservation *r)
+{
+    const struct reservation *old =
+        network_map_reservation_of_address(store_map(sources->store), r->address);
+    const struct network *network = NULL;
+    struct serving_view view;
+    struct lease row;
+
+    if (network_map_subnet_of(store_map(sources->store), r->address, &network) == NULL ||
+        !lease_table_find(store_leases(sources->store), r->address, &row) ||
+        !lease_is_held(&row, replica_cluster_time(sources->replica)) || r->hw_address.n == 0 ||
+        bytes_equal(r->hw_address, row.hw_address) ||
+        (old != NULL && bytes_equal(r->hw_address, old->hw_address))) {
+        return false;
+    }
+    replica_serving(sources->replica, network->name, &view);
+    return exchanges_hold_waits(sources->exchanges, &view, &row.period);
+}
+
+static const char *note_of(const struct trial *t, const struct operator_reservation *row)
+{
+    const struct network *network = operator_reservation_network(t->map, row);
+    char text[NAMES_NOTE_MAX];
+
+    if (operator_reservation_subnet(t->map, row) != NULL &&
+        settings_note_is_unmatched(network, &row->value)) {
+        return settings_note_unmatched;
+    }
+    if (waits_for_node(t->sources, &row->value)) {
+        return "the host does not get this address yet, because an unreachable node may give it "
+               "to another client; see `leasehold status`";
+    }
+    return names_note_of_reservation(t->map, network, &row->value, text)
+               ? bulk_sentence(&t->call->arena, "%s", text)
+               : NULL;
+}
 
 static bool is_of_other_mac(const struct reservation *r, unsigned n, const struct lease *l)
 {
@@ -166,7 +166,7 @@ static void take_verdict(void *data, unsigned row, const struct reservation_verd
     if (row == t->n) { /* the table has only the untouched rows now */
         call->result.outcome = OUTCOME_CONFLICT;
         call->obstacle = change_explain_conflict(
-            call->map, operator_reservations(store_map(t->store)), call->detail);
+            call->map, operator_reservations(store_map(t->sources->store)), call->detail);
         return;
     }
 
@@ -186,7 +186,7 @@ static void take_verdict(void *data, unsigned row, const struct reservation_verd
         draft_refuse(d, outcome, explain_rival(&call->arena, t->drafts[rival], verdict));
         return;
     }
-    shown.lease.held_until = wall_of(store_wall(t->store), shown.lease.held_until);
+    shown.lease.held_until = wall_of(store_wall(t->sources->store), shown.lease.held_until);
     d->asked.obstacle = change_explain_verdict(&t->rows[row], &shown, detail);
     draft_refuse(d, outcome, bulk_sentence(&call->arena, "%s", detail));
 }
@@ -201,8 +201,7 @@ static struct operator_reservation *add_row(struct trial *t, struct draft *d)
 /* The rows of the further MAC addresses only claim their clients. */
 static void add_other_macs(struct trial *t, struct draft *d, struct operator_reservation *first)
 {
-    const struct network_map *map = t->call->map != NULL ? t->call->map : store_map(t->store);
-    const struct subnet *subnet = operator_reservation_subnet(map, first);
+    const struct subnet *subnet = operator_reservation_subnet(t->map, first);
     const struct reservation *r = &first->value;
     struct arena *arena = &t->call->arena;
 
@@ -228,28 +227,33 @@ static void add_other_macs(struct trial *t, struct draft *d, struct operator_res
 static void add_rows(struct trial *t, struct draft *d, const struct lease6_context *context)
 {
     const struct added_reservation value = d->tried.encoded.n > 0 ? d->tried : d->change.value;
-    const unsigned level = store_level(t->store);
+    const unsigned level = store_level(t->sources->store);
+    struct operator_reservation fresh = { .subnet_id = value.subnet_id, .encoded = value.encoded };
 
-    if (d->change.expected_version != 0) {
+    if (value.encoded.n > 0 &&
+        reservation_decode(value.encoded, &t->call->arena, &fresh.value) != 0) {
+        t->call->arena.is_exhausted = true;
+        return;
+    }
+    d->asked.note = value.encoded.n > 0 ? note_of(t, &fresh) : NULL;
+    if (!d->is_skipped && d->change.expected_version != 0) {
         *add_row(t, d) = (struct operator_reservation){ .id = d->change.id,
                                                         .version = d->change.expected_version };
     }
-    if (value.encoded.n == 0) {
+    if (d->is_skipped || value.encoded.n == 0) {
         return;
     }
 
     struct operator_reservation *row = add_row(t, d);
 
-    row->subnet_id = value.subnet_id;
-    row->encoded = value.encoded;
-    if (reservation_decode(row->encoded, &t->call->arena, &row->value) != 0) {
-        t->call->arena.is_exhausted = true;
-    } else if (d->n_other_macs > 0) {
+    fresh.id = row->id;
+    *row = fresh;
+    if (d->n_other_macs > 0) {
         add_other_macs(t, d, row);
     } else if (level < LEVEL_OF_CHANGE_SETS && d->change.expected_version != 0) {
         /* The older command also minds a stranger on an address that stays with its client. */
         const struct reservation_verdict v =
-            reservation_check_leases(context, store_leases(t->store), row, level);
+            reservation_check_leases(context, store_leases(t->sources->store), row, level);
 
         take_verdict(t, t->n - 1, &v);
     }
@@ -260,7 +264,10 @@ static bool try_all(struct call *call, const struct admin_sources *sources)
     const struct drafts *drafts = call->input;
     const struct instant now = replica_cluster_time(sources->replica);
     const struct lease6_context context = store6_context(sources->store, now);
-    struct trial t = { .call = call, .store = sources->store, .first_id = reservation_new_id() };
+    struct trial t = { .call = call,
+                       .sources = sources,
+                       .map = call->map != NULL ? call->map : store_map(sources->store),
+                       .first_id = reservation_new_id() };
     size_t n = 1;
 
     for (const struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
@@ -269,7 +276,7 @@ static bool try_all(struct call *call, const struct admin_sources *sources)
     t.rows = arena_array(&call->arena, n, sizeof *t.rows);
     t.drafts = (struct draft **)arena_array(&call->arena, n, sizeof *t.drafts);
     for (unsigned i = 0; i < drafts->n && !call->arena.is_exhausted; i++) {
-        if (!drafts->at[i].is_skipped) {
+        if (drafts->at[i].asked.outcome == OUTCOME_DONE) {
             add_rows(&t, &drafts->at[i], &context);
         }
     }

@@ -26,7 +26,6 @@ struct drafts {
     unsigned level;
     uint64_t settings_version;
     struct prefix_table prefixes;
-    const char *note;       /* a warning about the only change, or NULL */
     struct result last_put; /* of a row that has its new value already */
 };
 

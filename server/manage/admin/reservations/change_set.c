@@ -104,6 +104,7 @@ static bool begin_draft(const struct change_set *set, unsigned i, struct draft *
     const struct reservation_change *c = &set->changes[i];
 
     *d = (struct draft){ .asked = *c, .origin = i, .change.id = c->name.id };
+    d->asked.note = NULL;
     d->is_new = c->name.id == 0 && ip4_is_any(c->name.address) && c->name.v6.length == 0;
     d->change.id = d->is_new ? reservation_new_id() : d->change.id;
     if (c->value == NULL) {
@@ -183,6 +184,10 @@ static bool report(const struct run *r)
 
         *c = d->asked;
         c->detail = c->detail == NULL ? NULL : bulk_sentence(set->arena, "%s", c->detail);
+        c->note = c->note == NULL ? NULL : bulk_sentence(set->arena, "%s", c->note);
+        if (c->value != NULL && c->value->note != NULL) {
+            c->note = c->value->note;
+        }
         set->n_refused += c->outcome != OUTCOME_DONE;
     }
     return set->n_refused == 0;
@@ -442,7 +447,7 @@ static json_t *result_of(const struct run *r, const struct call *call)
                 "id",
                 reservation_id_json(r->drafts->at->asked.new_id),
                 "note",
-                r->drafts->note));
+                r->set->changes[r->drafts->at->origin].note));
     }
     return result;
 }

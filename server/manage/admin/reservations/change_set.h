@@ -26,6 +26,7 @@ struct reservation_change {
     /* Results. A change that is refused already is left out, so the others can be run again. */
     enum outcome outcome; /* DONE if it fits */
     const char *detail;   /* why it does not; in the arena, or NULL */
+    const char *note;     /* a warning; likewise */
     uint64_t obstacle;    /* the id of a row that is in the way, or 0 */
     uint64_t new_id;      /* in the settings, an id changes with addresses and identifiers */
     uint64_t index;       /* of the log entry that has applied it, or 0 */

@@ -282,12 +282,16 @@ static void add_row(const struct reservation_reading *in, unsigned i, json_t *re
 {
     const struct reservation_import_row *w = &in->import->rows[i];
     const struct call_item *item = &in->call->items[i];
+    const char *note = in->import->changes[i].note;
 
     (void)json_object_set_new(result, "line", json_integer(w->line));
     (void)json_object_set_new(
         result, "reservation", w->is_unreadable ? json_null() : reservation_to_json(&w->value));
     if (item->is_wanted && item->result.index > 0) {
         (void)json_object_set_new(result, "id", reservation_id_json(in->import->changes[i].new_id));
+    }
+    if (note != NULL) {
+        (void)json_array_append_new(in->notes, json_sprintf("line %u: %s", w->line, note));
     }
     add_changes(in, i, result);
 }

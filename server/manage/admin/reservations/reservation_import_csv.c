@@ -17,9 +17,11 @@
 
 enum {
     CHARSET_MAX = 64,
-    /* What the host needs for each row and byte of a file. The import takes half at most. */
-    MEMORY_PER_ROW = 10 * 1024,
-    MEMORY_PER_BYTE = 64,
+    /* What the host needs for a file. The import takes about half of it. */
+    MEMORY_PER_BYTE = 96,
+    MEMORY_PER_ROW = 6 * 1024,
+    MEMORY_PER_ADDITION = 6 * 1024, /* beside that of its row */
+    MEMORY_PER_CHANGE = 14 * 1024,
 };
 
 /* --- the stored reservations --- */
@@ -273,6 +275,26 @@ static bool read_row(
     return reservation_import_set(in, i, &value);
 }
 
+/* Weighs a file of @n rows, of which some may be compared by now. */
+static bool check_memory(const struct reservation_reading *in, struct bytes text, size_t n)
+{
+    uint64_t needed = (uint64_t)n * MEMORY_PER_ROW + (uint64_t)text.n * MEMORY_PER_BYTE;
+
+    for (unsigned i = 0; i < in->call->n_items; i++) {
+        const struct reservation_import_row *w = &in->import->rows[i];
+
+        needed += w->change != NULL ? MEMORY_PER_CHANGE : w->is_same ? 0 : MEMORY_PER_ADDITION;
+    }
+    if (needed > memory_size()) {
+        http_problem(
+            in->answer,
+            MHD_HTTP_CONTENT_TOO_LARGE,
+            "this node has too little memory for the file; nothing is imported: split it",
+            NULL);
+    }
+    return needed <= memory_size();
+}
+
 static bool read_table(struct reservation_reading *in, struct bytes text)
 {
     struct reservation_csv start;
@@ -286,16 +308,7 @@ static bool read_table(struct reservation_reading *in, struct bytes text)
     if (fault != NULL || n > RESERVATION_IMPORT_ROWS_MAX) {
         return refuse_file(in, fault);
     }
-
-    const uint64_t needed = (uint64_t)n * MEMORY_PER_ROW + (uint64_t)text.n * MEMORY_PER_BYTE;
-
-    if (needed > memory_size()) {
-        http_problemf(
-            in->answer,
-            MHD_HTTP_CONTENT_TOO_LARGE,
-            "this node has memory for about %llu such rows, and the file has %zu; split it",
-            (unsigned long long)(n * memory_size() / needed),
-            n);
+    if (!check_memory(in, text, n)) {
         return false;
     }
 
@@ -309,7 +322,7 @@ static bool read_table(struct reservation_reading *in, struct bytes text)
         json_decref(row.fields);
         json_decref(row.fault);
     }
-    is_read = is_read && compare_all(in, &start, entries);
+    is_read = is_read && compare_all(in, &start, entries) && check_memory(in, text, n);
     free(entries.at);
     return is_read;
 }

@@ -310,13 +310,7 @@ static void answer_change(
     arena_init(&arena);
     if (removes || read_body(request, answer, &arena, &value)) {
         change.value = removes ? NULL : &value;
-
-        json_t *result = change_set_run_whole(request, answer, &set);
-
-        if (value.note != NULL) {
-            (void)json_object_set_new(result, "note", json_string(value.note));
-        }
-        change_set_answer(answer, result);
+        change_set_answer(answer, change_set_run_whole(request, answer, &set));
     }
     arena_deinit(&arena);
 }
