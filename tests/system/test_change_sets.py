@@ -225,6 +225,8 @@ def test_a_second_card_is_judged_like_the_first(lab, node):
     assert code == 1 and "192.168.77.41 is already reserved for 02:00:00:00:00:41" in err
     do(node, "reservation", "remove", "192.168.77.41")
     edit(node, "add", obtain(lab, 42).yiaddr, *both, "02:00:00:00:00:42")
+    for n, place in enumerate((["--address6", "::44"], ["--hostname", "roamer"], ["192.168.77.44", "--address6", "::45"])):
+        edit(node, "add", *place, "--hw-address", f"02:00:00:00:02:0{n}", "--hw-address", f"02:00:00:00:03:0{n}")
     code, _, err = ctl(node, "reservation", "add", "192.168.77.43", "--client-id", "0x0101", "--client-id", "0x0102")
     assert code == 2 and "--client-id" in err
 

@@ -211,15 +211,15 @@ static void add_other_macs(struct trial *t, struct draft *d, struct operator_res
         struct operator_reservation *row = add_row(t, d);
 
         row->subnet_id = subnet == NULL ? 0 : subnet->prefix.network.value;
-        row->value = (struct reservation){
-            .hw_type = r->hw_type,
-            .hw_address = bytes_slice(r->other_macs[i], 1, SIZE_MAX), /* after its hardware type */
-            .client_id = r->client_id,
-            .circuit_id = r->circuit_id,
-            .remote_id = r->remote_id,
-            .network = r->network,
-            .is_global = r->is_global,
-        };
+        row->value = *r;
+        row->value.hw_address = bytes_slice(r->other_macs[i], 1, SIZE_MAX); /* after its type */
+        row->value.address = IP4_ANY;
+        row->value.n_addresses6 = row->value.n_prefixes = 0;
+        if (subnet != NULL && reservation_has_ipv6(r)) { /* these need an IPv6 address */
+            row->value.duid = row->value.interface_id = bytes_of(NULL, 0);
+            row->value.subscriber_id = row->value.relay_id = bytes_of(NULL, 0);
+            row->value.options6.n = 0;
+        }
         arena->is_exhausted |= reservation_encode(&row->value, arena, &row->encoded) != 0;
     }
 }

@@ -82,21 +82,16 @@ bool reservation_import_set(
 
 /* --- JSON --- */
 
-static int read_item(struct reservation_reading *in, json_t *keys)
-{
-    const unsigned i = in->call->n_items++;
-    struct single_reservation value;
-    const int r = reservation_import_parse(in, i, keys, &value);
-
-    return r != 0 || reservation_import_set(in, i, &value) ? r : ERR_NOMEM;
-}
-
 static bool read_list(struct reservation_reading *in, json_t *list)
 {
     int r = reservation_import_allocate(in, json_array_size(list)) ? 0 : ERR_NOMEM;
 
     while (r == 0 && in->call->n_items < json_array_size(list)) {
-        r = read_item(in, json_array_get(list, in->call->n_items));
+        const unsigned i = in->call->n_items++;
+        struct single_reservation value;
+
+        r = reservation_import_parse(in, i, json_array_get(list, i), &value);
+        r = r != 0 || reservation_import_set(in, i, &value) ? r : ERR_NOMEM;
     }
 
     const char *detail = r <= 0 ? NULL

@@ -219,12 +219,8 @@ json_t *reservation_to_json(const struct single_reservation *single)
  * rejects it or treats it as a line break. Otherwise returns 0. */
 static unsigned unfit_for_yaml(struct bytes text, size_t *ret_length)
 {
-    const uint8_t *at = text.at;
-    size_t n = utf8_length(at, text.n);
-    unsigned c = n == 1   ? at[0]
-                 : n == 2 ? (at[0] & 0x1fu) << 6 | (at[1] & 0x3fu)
-                 : n == 3 ? (at[0] & 0x0fu) << 12 | (at[1] & 0x3fu) << 6 | (at[2] & 0x3fu)
-                          : 0;
+    const size_t n = utf8_length(text.at, text.n);
+    const unsigned c = n == 0 || n > 3 ? 0 : utf8_code(text.at, n);
 
     *ret_length = n == 0 ? 1 : n;
     return (c >= 0x7f && c <= 0x9f) || c == 0x2028 || c == 0x2029 || c >= 0xfffe ? c : 0;
