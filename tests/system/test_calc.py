@@ -7,9 +7,9 @@ from commands import ctl, do
 from conftest import serving
 
 LAN = "192.168.177"  # with three digits in each group, it looks like a number where a dot parts the thousands
-TEXTS = ["007", "1.50", "1,5", "1.000", "1 000", "1e5", "12:30", "1/2/12", "1-2", "3.4", "3.4.25", "2025-01-02", "5%", "5 €", "$5",
-         "5 ₽", "5 руб.", "(5)", "5-", "-5", "+7 495 1234567", "=1+1", "@home", "'quoted", "123456789012345678", "TRUE", "ИСТИНА",
-         "Истина", "1 Мая", "€5", "10.100.100.100",
+TEXTS = ["007", "1.50", "1,5", "1.000", "1 000", "1e5", "12:30", "1/2/12", "1-2", "3.4", "3.4.25", "2025-01-02", "5%", "5 €",
+         "$5", "5 ₽", "5 руб.", "(5)", "5-", "-5", "+7 495 1234567", "=1+1", "@home", "'quoted", "123456789012345678",
+         "TRUE", "ИСТИНА", "Истина", "1 Мая", "€5", "10.100.100.100",
          "WAHR", "falsch", "VRAI", "1 Jan", "1. Mai", "3 März 2025", "Okt 25", "1 янв", "5 мая 2025", "3 déc.", "2 ene", "5 PM",
          "2025-01-02T03:04:05", "1 1/2", "#N/A", "#NV", " padded ", 'a "b"; c, d', "Принтер №2", "Büro"]
 HOSTS = [{"address": f"{LAN}.{100 + n}", "hw-address": f"02:00:00:00:00:{n:02}", "comment": text} for n, text in enumerate(TEXTS)]
@@ -40,7 +40,8 @@ def open_and_save(folder, locale, separator, files):
     """As with the dialog's three separators, and with "Detect special numbers". Returns the folder of the saved files."""
     (folder / "user").mkdir()
     (folder / "user/registrymodifications.xcu").write_text(PROFILE.format(locale))
-    subprocess.run(["soffice", f"-env:UserInstallation=file://{folder}", "--headless", "--infilter=CSV:44/59/9,34,76,1,,0,false,true",
+    subprocess.run(["soffice", f"-env:UserInstallation=file://{folder}", "--headless",
+                    "--infilter=CSV:44/59/9,34,76,1,,0,false,true",
                     "--convert-to", f"csv:Text - txt - csv (StarCalc):{ord(separator)},34,76,1,,0,false,true,true",
                     "--outdir", folder / "saved", *files], check=True, capture_output=True, timeout=120)
     return folder / "saved"

@@ -7,6 +7,7 @@ import pytest
 from commands import ctl, do
 from conftest import ask_for_text, usual_lab
 from rawclient import RawClient
+from versions import OLDER
 
 SETTINGS = """\
 # Our office
@@ -241,3 +242,29 @@ def test_make_static_keeps_what_the_client_has(lab, node):
     assert (made["address"], made["hostname"], made["options"]) == (guest, "guest", {"option-42": "0x0a00007b"})
     assert ask(node, "GET", "/v1/reservations/" + done["reservations"][0]["id"])[1]["address"] == tv
     do(node, "reservation", "remove", guest)
+
+
+@pytest.mark.parametrize("level", [4, 7])
+def test_every_path_works_before_an_upgrade_is_finished(level, tmp_path):
+    with usual_lab(1) as lab:
+        node = lab.nodes[1]
+        node.program, node.environment["OLDER_LEVEL"] = OLDER, str(level)
+        lab.start("networks:\n- {name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.8-192.168.77.9}]}]}\n")
+        lab.cable = lab.add_client("a", None)
+        listed = [{"address": f"192.168.77.{n}", "hw-address": f"02:00:00:00:00:{n}"} for n in (11, 12, 13)]
+        assert ask(node, "POST", "/v1/reservations:import", {"reservations": listed})[1]["imported"] == 3
+        leased = {"addresses": [obtain(lab, last).yiaddr for last in (21, 22)]}
+        assert ask(node, "POST", "/v1/leases:make-static", leased)[0] == (200 if level == 7 else 409)
+        query = "select address, hw_address, comment from reservations order by 1"
+        before = rows(node, query)
+        do(node, "snapshot", "save", str(tmp_path / "backup"))
+
+        swapped = "ip,mac\n192.168.77.12,02:00:00:00:00:11\n192.168.77.11,02:00:00:00:00:12\n"
+        status, refusal = ask(node, "POST", "/v1/reservations:import?update=yes", swapped, {"Content-Type": "text/csv"})
+        assert status == 409 and "needs feature level 8" in refusal["detail"]
+        do(node, "reservation", "remove", "192.168.77.13")
+        for address, to in (11, 13), (12, 11), (13, 12):
+            do(node, "reservation", "set", f"192.168.77.{address}", "--address", f"192.168.77.{to}")
+        assert rows(node, query) != before
+        do(node, "snapshot", "revert", str(tmp_path / "backup"), "--yes")
+        assert rows(node, query) == before

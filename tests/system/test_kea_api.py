@@ -189,7 +189,8 @@ def test_subnet_0_has_the_global_reservations(node):
 @pytest.mark.parametrize("kind, identifier", [("hw-address", "02:00:00:00:02:02"), ("duid", "00:04:02:02")])
 def test_one_family_leaves_the_host_of_the_other_alone(node, own, other, kind, identifier):
     bare, key = {"subnet-id": 0, kind: identifier}, {"subnet-id": 0, "identifier-type": kind, "identifier": identifier}
-    ask(node, "reservation-add", {"reservation": bare | {"hostname": "pc", "client-classes": ["lab"], "comment": "x"}}, family=own)
+    host = bare | {"hostname": "pc", "client-classes": ["lab"], "comment": "x"}
+    ask(node, "reservation-add", {"reservation": host}, family=own)
     before = ask(node, "reservation-get", key, family=own)
     assert "both IPv4 and IPv6" in ask(node, "reservation-del", key, 1, family=other)
     assert "both IPv4 and IPv6" in ask(node, "reservation-update", {"reservation": bare | {"hostname": "ws"}}, 1, family=other)

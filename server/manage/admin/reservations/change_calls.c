@@ -251,7 +251,7 @@ static void add_rows(struct trial *t, struct draft *d, const struct lease6_conte
     if (d->n_other_macs > 0) {
         add_other_macs(t, d, row);
     } else if (level < LEVEL_OF_CHANGE_SETS && d->change.expected_version != 0) {
-        /* The older command also minds a stranger on an address that stays with its client. */
+        /* The older command also checks who holds an address that stays with its client. */
         const struct reservation_verdict v =
             reservation_check_leases(context, store_leases(t->sources->store), row, level);
 

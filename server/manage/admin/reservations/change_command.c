@@ -57,7 +57,9 @@ static void as_items(const struct encoder *e)
     struct command *c = &e->call->command;
 
     *c = (struct command){ .kind = COMMAND_PUT_RESERVATIONS, .put_reservations.items = items };
-    for (const struct draft *d = e->drafts->at; items != NULL && d <= e->last; d++) {
+    for (unsigned i = 0; items != NULL && i < e->drafts->n; i++) {
+        const struct draft *d = &e->drafts->at[i];
+
         if (!d->is_skipped) {
             items[c->put_reservations.n_items++] = single_command(e, d).put_reservation;
         }
@@ -72,7 +74,9 @@ static bool as_additions(const struct encoder *e, bool refuses)
     const uint64_t first_id = reservation_new_id();
     uint64_t id = first_id;
 
-    for (struct draft *d = e->drafts->at; d <= e->last; d++) {
+    for (unsigned i = 0; i < e->drafts->n; i++) {
+        struct draft *d = &e->drafts->at[i];
+
         if (d->is_skipped) {
             continue;
         }

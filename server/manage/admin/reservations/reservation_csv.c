@@ -79,8 +79,8 @@ static const struct reservation_column columns[] = {
  * ScopeId. */
 static const struct reservation_column client = { "hw-address", CELL_CLIENT, true, "", " client " };
 
-/* The second card of a host, which has the same address. */
-static const struct reservation_column second_card = {
+/* The second MAC address of a host, which has the same address. */
+static const struct reservation_column second_mac = {
     "hw-address", CELL_MACS, false, " mac2 macaddress2 wifimac macwifi wlanmac macwlan ", ""
 };
 
@@ -133,9 +133,9 @@ static const struct reservation_column *column_of(const struct csv_cell *heading
             return c;
         }
     }
-    return strstr(second_card.others, name) != NULL ? &second_card
-           : is_vague(&client, heading)             ? &client
-                                                    : NULL;
+    return strstr(second_mac.others, name) != NULL ? &second_mac
+           : is_vague(&client, heading)            ? &client
+                                                   : NULL;
 }
 
 static bool has_heading(const struct csv_record *header, const char *simple)
@@ -322,9 +322,8 @@ static json_t *settle_rivals(struct reservation_csv *csv, unsigned a, unsigned b
     char first[QUOTED_MAX];
     char second[QUOTED_MAX];
 
-    if (csv->columns[a] == NULL || csv->columns[b] == NULL || csv->columns[a] == &second_card ||
-        csv->columns[b] == &second_card ||
-        strcmp(csv->columns[a]->key, csv->columns[b]->key) != 0) {
+    if (csv->columns[a] == NULL || csv->columns[b] == NULL || csv->columns[a] == &second_mac ||
+        csv->columns[b] == &second_mac || strcmp(csv->columns[a]->key, csv->columns[b]->key) != 0) {
         return NULL;
     }
 

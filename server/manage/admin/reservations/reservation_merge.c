@@ -29,7 +29,7 @@ static bool is_place(const char *key)
 }
 
 /* Returns true if @given is one of the @stored MAC addresses of a host. */
-static bool is_one_card(const json_t *given, const json_t *stored)
+static bool is_one_mac(const json_t *given, const json_t *stored)
 {
     const char *text = json_string_value(json_is_array(given) ? json_array_get(given, 0) : given);
     char printed[IDENTIFIER_TEXT_MAX];
@@ -61,9 +61,9 @@ bool reservation_merge(
             json_object_get(fields, key) == NULL && !reservation_csv_has_column(csv, key);
         const bool is_worn =
             json_is_string(old) && csv_is_worn(member_text(fields, key), json_string_value(old));
-        /* Only an export has shown the other cards, so that leaving them out means something. */
+        /* Only an export has shown the others, so that leaving them out means something. */
         const bool is_part = strcmp(key, "hw-address") == 0 && !reservation_csv_is_export(csv) &&
-                             is_one_card(json_object_get(fields, key), old);
+                             is_one_mac(json_object_get(fields, key), old);
 
         if (!is_place(key) && (is_unsaid || is_worn || is_part)) {
             is_merged = json_object_set(fields, key, old) == 0 && is_merged;
