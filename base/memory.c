@@ -11,13 +11,16 @@
 #include "base/own.h"
 
 /*
- * The shares are of the host's memory, or of 64 MB if the host has less. Beside those that
- * docs/LIMITS.md lists, a sixteenth each is for unread API responses (at most 32 MB) and for the
- * keys and values of a body in JSON (50 to 270 bytes each; at most 32 MB, or 4 MB for SQL and Kea's
- * API). A 32nd each is for SQLite's page cache (at most 32 MB) and for the kernel's receive buffer
- * of a DHCP socket (at most 64 MB). Each large table of recent clients has a record for each 8 kB:
- * at most 65 536, or 131 072 offers. Below 1 GB, a node uses no huge pages. A revert may take a
- * quarter. Checking a password takes 12 MB on every host, for one password at a time.
+ * The host's memory is measured once. It is the lowest of the RAM without swap, the limit of the
+ * control group (memory.max and memory.high, or memory.limit_in_bytes), and `ulimit -d` and `-v`.
+ * Leases, settings, snapshots and imported files take as much as their contents need. The shares
+ * are of that memory, or of 64 MB if the host has less. Beside those that docs/LIMITS.md lists, a
+ * sixteenth each is for unread API responses (at most 32 MB) and for the keys and values of a body
+ * in JSON (50 to 270 bytes each; at most 32 MB, or 4 MB for SQL and Kea's API). A 32nd each is for
+ * SQLite's page cache (at most 32 MB) and for the kernel's receive buffer of a DHCP socket (at most
+ * 64 MB). Each large table of recent clients has a record for each 8 kB: at most 65 536, or 131 072
+ * offers. Below 1 GB, a node uses no huge pages. A revert may take a quarter. Checking a password
+ * takes 12 MB on every host, for one password at a time.
  */
 enum {
     SHARED_MIN = 64 << 20,   /* shares of less would refuse ordinary work */

@@ -18,6 +18,8 @@
  * replaced-*; then, if the cluster has a leader, raft.damaged-* and the rest of replaced-*. It also
  * commits less often. If clients come faster than the disk writes, their answers wait while the
  * node empties its WAL. A long query prevents that, and the node may then pause at its reserve.
+ * While the database keeps to its limit, the log and the WAL may borrow half of the reserve. The
+ * files shrink if the limit falls.
  */
 enum {
     PAGE_BYTES = 4096,

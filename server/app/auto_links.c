@@ -14,7 +14,7 @@
  * The links follow a change within a second. If more networks match than a node can serve
  * (docs/LIMITS.md), it serves the first ones. It serves on an interface that got its address by
  * DHCP too, but warns that it may lose the address. It ignores loopback, PPP, bridge ports, /32
- * addresses and the virtual IP.
+ * addresses and the virtual IP. On a tunnel, even a /32 counts.
  */
 struct kept_name {
     struct kept_name *next;

@@ -44,7 +44,8 @@
  *
  * Ambiguous values get no note, but are refused: `192.168.1.010`, `192.168.1.10/24` (the address or
  * its subnet?), `fe80::1%eth0`, or `00:5` as a MAC address prefix. Spaces around a value are
- * ignored, no-break spaces too, except in circuit, remote, interface and subscriber IDs.
+ * ignored, no-break spaces too, except in circuit, remote, interface and subscriber IDs. A subnet
+ * may also have spaces around its slash.
  */
 
 enum { NAMES_MAX = 140, DATAGRAM_MAX = 600 };

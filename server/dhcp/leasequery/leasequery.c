@@ -16,7 +16,7 @@
  * the others report those leases as valid for up to one more lease time, but never beyond the
  * `headroom`. A lease that such a node gives to a new client is reported only once it has quorum
  * again. A node without quorum drops UDP queries, and ends TCP queries with QueryTerminated after
- * five seconds.
+ * five seconds. An IPv6 requestor that `from` does not list gets NotAllowed.
  *
  * An active query that resumes with a start time gets the missed changes, and then CatchUpComplete.
  * A node keeps the last 65 536 changes since its start, and sends DataMissing if these do not reach

@@ -31,9 +31,10 @@
  * - Of a reservation's identifiers, Kea and dhcpd check the strongest, and dnsmasq any.
  * - `names` gives clients their domain, but no DNS records.
  *
- * The DHCPv6 export has the cluster's DUID. Routes, leasequery and reservations by relay options
- * are left out and reported. dnsmasq reads the files of both families together, and takes the DUID
- * from its lease file.
+ * The DHCPv6 export has the cluster's DUID. Kea can read a generated DUID only from
+ * kea-dhcp6-serverid, so the export prints what to put there. Routes, leasequery and reservations
+ * by relay options are left out and reported. dnsmasq reads the files of both families together,
+ * and takes the DUID from its lease file.
  *
  * A named prefix is written as its present value, and what refers to a prefix without a value is
  * left out. A network.yaml has no values, so its export leaves out all that refers to one.

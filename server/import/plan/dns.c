@@ -18,7 +18,8 @@
  * - pfSense, OPNsense: the dynamic DNS settings of an interface or subnet, with the key.
  * - pfSense, OPNsense, without DDNS: lease registration in the router's resolver.
  * - dnsmasq, Pi-hole, OpenWrt: `domain`; `host-record`, `address` and `cname` in that domain as
- *   `records`; `dhcp-name-match` for `dhcp-ignore-names` as `never`.
+ *   `records`; `dhcp-name-match` for `dhcp-ignore-names` as `never`. All other names stay with
+ *   dnsmasq.
  * - Windows Server: the DNS domain of each scope that updates DNS.
  *
  * If the old server sent no domain name, the import keeps it that way with `domain-name: {send:

@@ -22,7 +22,7 @@
  *   and no setting names a path. A download chooses among the files of the rotation, by name.
  * - A flipped bit spoils every backup: Each is restored on trial before an older one is deleted. A
  *   row is repaired only if the digest then agrees. A flip that leaves a valid row of history is
- *   not noticed.
+ *   not noticed. With each new backup, the node deletes those whose checksums no longer match.
  * - Backups fill the disk: They keep to a share of the node's space, and none is written into its
  *   reserve.
  */

@@ -15,8 +15,9 @@
 
 /*
  * The cluster recognises a file by its node and path, and a file stays outdated if other parts of
- * it are edited. The comparison is by line, so a different notation of a value counts as a change,
- * but a different order of lines does not.
+ * it are edited. A file that is older than the stored versions is treated like a copy. The
+ * comparison is by line, so a different notation of a value counts as a change, but a different
+ * order of lines does not.
  *
  * After an outdated file was applied, the dashboard offers to restore the lost changes while
  * keeping those of the file, and `leasehold status` names the version to roll back to.

@@ -17,6 +17,8 @@
  *   back" in between. The latest message names the host to bring back.
  * - Messages with events are 30 seconds apart, which doubles up to 15 minutes while more events
  *   arrive. Each lists 20 events, and counts the rest.
+ * - A delivery times out after 30 seconds by HTTP, and after a minute by a program. Mail has 30
+ *   seconds to connect, 5 minutes for a reply, and 10 for the last one.
  * - If a node fails to deliver a message, the next node tries 30 seconds later.
  * - A message that may have arrived, as after a timeout, is repeated after 1, 10 and 60 minutes.
  *   The first node to give up does so for all, and logs event=notify-abandoned.
