@@ -28,8 +28,10 @@ enum {
 /* A query. It does not point into its message. */
 struct query4 {
     enum query4_key key;
-    struct message_header header; /* without sname and file; giaddr is the requestor */
-    uint16_t reply_max;           /* the longest reply that the requestor accepts */
+    struct message_header header;        /* without sname and file; giaddr is the requestor */
+    uint16_t reply_max;                  /* the longest reply that the requestor accepts */
+    bool has_list;                       /* it has a parameter request list (option 55) */
+    uint8_t listed[(UINT8_MAX + 1) / 8]; /* a bit for each code in that list */
     uint8_t n_id;
     uint8_t id[UINT8_MAX]; /* the client identifier, MAC address or remote ID */
 };
@@ -43,13 +45,18 @@ static inline struct bytes query4_id(const struct query4 *q)
     return (struct bytes){ q->id, q->n_id };
 }
 
+static inline bool query4_lists(const struct query4 *q, uint8_t code)
+{
+    return (q->listed[code / 8] >> code % 8 & 1) != 0;
+}
+
 /* What a reply says. Only QUERY4_ACTIVE has the members after `server_id`. */
 struct query4_reply {
     enum query4_type type;
     struct ip4 server_id;
-    struct ip4 address;
+    struct ip4 address, mask;
     uint8_t hw_type;
-    struct bytes hw_address, client_id, vendor_class, agent_info;
+    struct bytes hw_address, client_id, hostname, vendor_class, agent_info;
     struct seconds lease, t1, t2; /* what is left of them; a T1 or T2 of 0 is omitted */
     struct seconds since_renewal;
     unsigned n_addresses; /* all that match the query, if there are several */
@@ -57,7 +64,8 @@ struct query4_reply {
 };
 
 /* Writes the reply @r to @q into @buffer, and returns it. If it would be too long, it omits the
- * vendor class, the client identifier and addresses, in this order. */
+ * subnet mask, the host name, the vendor class, the client identifier and addresses, in this
+ * order. */
 struct bytes query4_write_reply(
     const struct query4 *q, const struct query4_reply *r, uint8_t buffer[QUERY4_REPLY_MAX]);
 

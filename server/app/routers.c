@@ -3,6 +3,7 @@
 #include "base/log.h"
 #include "server/app/state.h"
 #include "server/dhcp/io/nd.h"
+#include "server/dhcp/io/udp_socket.h"
 #include "server/dhcp/leasequery/isolation.h"
 #include "server/dhcp/leasequery/leasequery.h"
 #include "server/dhcp/leasequery/scan4.h"
@@ -83,7 +84,9 @@ static void send_answer4(
         .server_id = scan4_server_id(arrival),
     };
 
-    udp_send(((const struct app *)data)->udp, arrival, &route, answer);
+    if (!udp_socket_is_broadcast(to)) { /* of a subnet of this host that the settings lack */
+        udp_send(((const struct app *)data)->udp, arrival, &route, answer);
+    }
 }
 
 static void on_scan(uv_timer_t *timer)

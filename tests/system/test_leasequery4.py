@@ -152,3 +152,12 @@ def test_rule_78_the_others_answer_when_the_granting_node_is_killed(lab):
             compare(lab, node)
             # For all that the others know, node 1 still renews.
             assert wait_for(lambda node=node: promised_s(lab.relay.ask(node.address, mac=ONE)) > LEASE_S + 1)
+
+
+def test_rule_79_no_reply_is_broadcast_on_a_subnet_that_the_settings_lack(lab):
+    node = lab.nodes[2]
+    assert lab.relay.ask(node.address, ciaddr="10.9.0.101")
+    lab.ip(node.namespace, "address", "add", "10.9.0.17/30", "brd", "+", "dev", "lan0")
+    lab.ip(f"{lab.prefix}cnew", "address", "add", "10.9.0.18/30", "brd", "+", "dev", "eth0")
+    assert lab.relay.ask(node.address, ciaddr="10.9.0.101", giaddr="10.9.0.18")
+    assert not lab.relay.ask_once(node.address, LEASEQUERY, ciaddr="10.9.0.101", giaddr="10.9.0.19")

@@ -64,6 +64,23 @@ static void set_buffer(int fd, int forced_option, int option, unsigned max)
     }
 }
 
+bool udp_socket_is_broadcast(struct ip4 address)
+{
+    const struct sockaddr_in to = { .sin_family = AF_INET, .sin_addr = { htonl(address.value) } };
+    const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+    if (fd < 0) {
+        return false;
+    }
+
+    /* It lacks SO_BROADCAST. */
+    const bool is_refused =
+        connect(fd, (const struct sockaddr *)&to, sizeof to) != 0 && errno == EACCES;
+
+    (void)close(fd);
+    return is_refused;
+}
+
 void udp_socket_widen(int fd)
 {
     set_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF, UDP_RECEIVE_BUFFER);

@@ -52,6 +52,9 @@ int udp_socket_open(const char *interface, uint16_t port, int *ret_fd);
  */
 int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd);
 
+/* Returns whether the kernel would broadcast a datagram to @address. Sends nothing. */
+bool udp_socket_is_broadcast(struct ip4 address);
+
 /* Enlarges the receive buffer of any socket @fd to UDP_RECEIVE_BUFFER, or less on a small host. */
 void udp_socket_widen(int fd);
 

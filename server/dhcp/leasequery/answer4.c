@@ -1,21 +1,34 @@
 #include "server/dhcp/leasequery/answer4.h"
 
 #include "proto/dhcp/agent_info.h"
+#include "proto/dhcp/option.h"
 #include "server/dhcp/leasequery/bindings.h"
 #include "server/dhcp/policy/times.h"
+#include "storage/settings/problem_list.h"
 
 /*
  * A reply describes the lease that was renewed last, with its option 82, and lists up to 63
- * addresses of the client or remote ID. It omits a client identifier that only repeats the MAC
- * address, and its renewal times take no account of classes. Spare addresses and holds are no
- * leases. IPv4 has no bulk or active queries. The reply goes to the query's `giaddr`. An unlisted
- * or malformed query is dropped, and counted in `leasehold_leasequeries_total`.
+ * addresses of the client or remote ID. Unless it is asked for, it omits a client identifier that
+ * only repeats the MAC address. Its renewal times take no account of classes. Spare addresses and
+ * holds are no leases. IPv4 has no bulk or active queries. The reply goes to the query's `giaddr`.
+ * An unlisted or malformed query is dropped, and counted in `leasehold_leasequeries_total`.
  */
+
+static const struct subnet *subnet_of(const struct query_view *v, struct ip4 address)
+{
+    const struct network *network = NULL;
+
+    return network_map_subnet_of(v->map, address, &network);
+}
 
 bool answer4_is_allowed(const struct query_view *v, const struct query4 *q)
 {
     const struct settings *settings = network_map_settings(v->map);
+    const struct subnet *subnet = subnet_of(v, q->header.giaddr);
 
+    if (subnet != NULL && !subnet_has_host(subnet, q->header.giaddr)) {
+        return false; /* every host of that subnet would hear the reply */
+    }
     for (unsigned i = 0; i < settings->n_requestors4; i++) {
         if (ip4_prefix_contains(settings->requestors4[i], q->header.giaddr)) {
             return true;
@@ -31,8 +44,7 @@ static bool find_times(
     const struct query_view *v, struct ip4 address, struct lease_times *ret_times)
 {
     static const struct class_set none;
-    const struct network *network = NULL;
-    const struct subnet *subnet = network_map_subnet_of(v->map, address, &network);
+    const struct subnet *subnet = subnet_of(v, address);
 
     if (subnet != NULL) {
         *ret_times = times_with_classes(subnet, address, network_map_settings(v->map), &none);
@@ -130,8 +142,7 @@ bool answer4_look_up(const struct query_view *v, const struct query4 *q, struct 
 
 static bool is_given_out(const struct query_view *v, struct ip4 address)
 {
-    const struct network *network = NULL;
-    const struct subnet *subnet = network_map_subnet_of(v->map, address, &network);
+    const struct subnet *subnet = subnet_of(v, address);
 
     return subnet != NULL && (subnet_pools_contain(subnet, address) ||
                               network_map_reservation_of_address(v->map, address) != NULL);
@@ -155,15 +166,19 @@ static void describe(
     const struct lease *l,
     struct query4_reply *r)
 {
+    const struct subnet *subnet = subnet_of(v, l->address);
     struct lease_times times;
 
     r->type = QUERY4_ACTIVE;
     r->address = l->address;
+    r->mask = subnet == NULL ? IP4_ANY : ip4_prefix_mask(subnet->prefix);
+    r->hostname = l->hostname;
     r->hw_type = l->hw_type;
     r->hw_address = l->hw_address;
     r->vendor_class = l->vendor_class;
     r->agent_info = l->agent_info;
-    if (q->key == QUERY4_BY_CLIENT_ID || !has_key_of_mac(l)) {
+    if (q->key == QUERY4_BY_CLIENT_ID || query4_lists(q, OPTION_CLIENT_IDENTIFIER) ||
+        !has_key_of_mac(l)) {
         r->client_id = l->client_key;
     }
     r->lease = instant_seconds_until(end_of(v, l), v->now);

@@ -183,6 +183,50 @@ TEST(rule_77_a_reply_keeps_to_its_size_and_a_large_table_is_read_in_steps)
     assert_int_equal(reply.header.ciaddr.value, CASE4_ADDRESS(39999).value);
 }
 
+#define LISTING(codes) .code = OPTION_PARAMETER_LIST, .value = bytes_of(codes, sizeof codes - 1)
+
+TEST(rule_77_option_55_selects_the_options)
+{
+    struct lease l = lease_of(1, 1, SWITCH_A);
+
+    l.hostname = bytes_of_text("printer");
+    l.vendor_class = bytes_of_text("maker");
+    put(l);
+    put(lease_of(2, 1, SWITCH_A));
+    assert_int_equal(ASK(.number = 1), QUERY4_ACTIVE);
+    assert_true(message_has(&reply, OPTION_RENEWAL_TIME));
+    assert_true(message_has(&reply, OPTION_VENDOR_CLASS));
+    assert_false(message_has(&reply, OPTION_HOST_NAME));
+    assert_false(message_has(&reply, OPTION_CLIENT_IDENTIFIER));
+
+    assert_int_equal(ASK(.number = 1, LISTING("\x01\x0c\x3d\x3b\xff")), QUERY4_ACTIVE);
+    assert_int_equal(message_address(&reply, OPTION_SUBNET_MASK).value, 0xffff0000);
+    assert_true(bytes_equal(message_option(&reply, OPTION_HOST_NAME), l.hostname));
+    assert_true(bytes_equal(message_option(&reply, OPTION_CLIENT_IDENTIFIER), l.client_key));
+    assert_true(message_has(&reply, OPTION_REBINDING_TIME));
+    assert_false(message_has(&reply, OPTION_RENEWAL_TIME));
+    assert_false(message_has(&reply, OPTION_VENDOR_CLASS));
+    assert_false(message_has(&reply, OPTION_AGENT_INFO));
+
+    assert_int_equal(ASK(.client = 1, LISTING("\x52")), QUERY4_ACTIVE);
+    assert_true(bytes_equal(message_option(&reply, OPTION_AGENT_INFO), SWITCH_A));
+    assert_true(message_has(&reply, OPTION_LEASE_TIME));
+    assert_true(message_has(&reply, OPTION_ASSOCIATED_IP));
+}
+
+TEST(rule_79_no_reply_goes_to_all_hosts_of_a_subnet)
+{
+    query_case_apply(
+        &c,
+        "leasequery: {from: 10.0.0.0/8}\n"
+        "networks: [{name: a, subnets: [{subnet: 10.0.0.0/16}, {subnet: 10.1.0.0/31}]}]");
+    assert_int_equal(ASK(.number = 1, .giaddr = 0x0a00ffff), 0);
+    assert_int_equal(ASK(.number = 1, .giaddr = 0x0a000000), 0);
+    assert_int_equal(COUNT(NOT_ALLOWED), 2);
+    assert_int_equal(ASK(.number = 1, .giaddr = 0x0a0000ff), QUERY4_UNKNOWN);
+    assert_int_equal(ASK(.number = 1, .giaddr = 0x0a010001), QUERY4_UNKNOWN);
+}
+
 TEST(rule_78_spare_addresses_and_holds_are_no_leases)
 {
     static const struct {
@@ -245,6 +289,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(rule_77_each_key_finds_the_latest_lease_and_lists_the_others),
         CASE(rule_77_a_reply_keeps_to_its_size_and_a_large_table_is_read_in_steps),
+        CASE(rule_77_option_55_selects_the_options),
+        CASE(rule_79_no_reply_goes_to_all_hosts_of_a_subnet),
         CASE(rule_78_spare_addresses_and_holds_are_no_leases),
         CASE(rule_78_a_lease_outlasts_its_expiry_only_if_a_node_may_have_renewed_it),
         CASE(rule_79_a_bad_unlisted_or_unconfirmed_query_is_dropped_and_counted),
