@@ -25,7 +25,11 @@ async function find(text) {
     .map(([title, hash]) => ({ kind: "Go to", title, hash }));
   if (!text) return pages;
   const { total, machines, networks, address } = await ask(`/v1/search?${new URLSearchParams({ text })}`), kind = plural(total, "client");
-  const { names } = await ask(`/v1/names?${new URLSearchParams({ search: text, records: "yes", limit: RECORDS_MAX })}`).catch(() => ({ names: [] }));
+  const { names } = await ask(`/v1/names?${new URLSearchParams({ search: text, records: "yes", limit: RECORDS_MAX })}`).catch((error) => {
+    const isAllThatIsLeft = total + networks.length + pages.length === 0 && !address;
+    if (isAllThatIsLeft && error.status !== 400) throw error; // a failure must not read as "nothing is called so"
+    return { names: [] };
+  });
   return [address && machines[0]?.address !== text && ofAddress(address),
     machines.map((m) => ({ kind, title: verbatim(nameOf(m)), side: addressOf(m) ?? "no address", hash: to("machine", m.id),
       words: [m.blocked ? "Blocked" : m.waiting ? reasonOf(m.refused).title : stateOf(m), commentOf(m), makerOf(m), m.network, m.port].filter(Boolean).join(" \u00b7 "),

@@ -290,12 +290,13 @@ static json_t *merge(struct history_rows *t)
     return all;
 }
 
+/* Also true if the query fails, so that a failure hides no IPv6 rows. */
 static bool is_v6_there(const struct http_request *request)
 {
     static const struct query_limits limits = { .rows = 1, .ms = ROWS_SQL_MS };
     static const char sql[] = "SELECT 1 FROM subnet6 UNION ALL SELECT 1 FROM lease6 LIMIT 1";
     struct rows rows = { .n = 0 };
-    bool has = rows_run(request->database, sql, &limits, ROWS_AS_ARRAYS, &rows) == 0 && rows.n > 0;
+    bool has = rows_run(request->database, sql, &limits, ROWS_AS_ARRAYS, &rows) != 0 || rows.n > 0;
 
     rows_deinit(&rows);
     return has;

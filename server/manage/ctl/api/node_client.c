@@ -46,21 +46,6 @@ struct text {
     size_t n;
 };
 
-static size_t on_data(char *data, size_t size, size_t n, void *user)
-{
-    struct text *text = user;
-    size_t more = size * n;
-    char *grown = more > ANSWER_MAX - text->n ? NULL : realloc(text->at, text->n + more + 1);
-
-    if (grown == NULL) {
-        return 0; /* makes curl abort the transfer */
-    }
-    memcpy(grown + text->n, data, more);
-    text->at = grown;
-    text->n += more;
-    return more;
-}
-
 static struct curl_slist *add_header(
     struct curl_slist *headers, const char *name, const char *value)
 {
@@ -154,9 +139,35 @@ struct transfer {
     long timeout_s;
     int64_t probe_at_ms;
     bool is_sent, is_slow;
+    bool is_taken; /* the request's take() has got a piece */
+    CURL *curl;
     long status;
     struct text text;
 };
+
+/* Returning less than was given makes curl abort the transfer. */
+static size_t on_data(char *data, size_t size, size_t n, void *user)
+{
+    struct transfer *t = user;
+    struct text *text = &t->text;
+    const size_t more = size * n;
+
+    (void)curl_easy_getinfo(t->curl, CURLINFO_RESPONSE_CODE, &t->status);
+    if (t->request->take != NULL && t->status == 200) {
+        t->is_taken = true;
+        return t->request->take(t->request->data, bytes_of(data, more)) ? more : 0;
+    }
+
+    char *grown = more > ANSWER_MAX - text->n ? NULL : realloc(text->at, text->n + more + 1);
+
+    if (grown == NULL) {
+        return 0;
+    }
+    memcpy(grown + text->n, data, more);
+    text->at = grown;
+    text->n += more;
+    return more;
+}
 
 static bool is_change(const struct node_request *request)
 {
@@ -164,10 +175,10 @@ static bool is_change(const struct node_request *request)
            request->route != REQUEST(check_settings);
 }
 
-/* A node restores a backup on trial before it sends it. */
+/* A node restores a backup on trial before it sends it, and an SQL export may take a minute. */
 static bool may_take_long(const struct node_request *request)
 {
-    return is_change(request) || request->wants_bytes;
+    return is_change(request) || request->wants_bytes || request->take != NULL;
 }
 
 static CURLcode perform(struct transfer *t);
@@ -215,6 +226,7 @@ static CURLcode perform(struct transfer *t)
         curl_slist_free_all(headers);
         return CURLE_OUT_OF_MEMORY;
     }
+    t->curl = curl;
     set_destination(curl, request, url);
     (void)curl_easy_setopt(curl, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->route->method);
@@ -222,7 +234,7 @@ static CURLcode perform(struct transfer *t)
     (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, t->timeout_s);
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
-    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, &t->text);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, t);
     (void)curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     if (may_take_long(request)) {
         t->probe_at_ms = monotonic_ms() + PROBE_AFTER_MS;
@@ -337,6 +349,10 @@ int node_call(
     struct node_response answer = { .status = t.status };
     bool is_raw = request->wants_bytes && answer.status == 200;
 
+    if (t.is_taken) {
+        *ret_answer = answer;
+        return CTL_DONE;
+    }
     if (r == CURLE_OK && text.n > 0 && !is_raw) {
         answer.body = json_loadb(text.at, text.n, 0, NULL);
     }
@@ -352,7 +368,8 @@ int node_call(
     }
     answer.is_missing = request->may_be_missing && answer.status == 404;
     answer.is_busy = request->may_be_busy && answer.status == 503;
-    if (!answer.is_missing && !answer.is_busy &&
+    answer.is_invalid = request->may_be_invalid && answer.status == 400;
+    if (!answer.is_missing && !answer.is_busy && !answer.is_invalid &&
         (answer.status < 200 || answer.status > 299 ||
          (answer.body == NULL && answer.bytes == NULL))) {
         int exit = request->is_quiet ? CTL_REFUSED : refuse(&answer, file);

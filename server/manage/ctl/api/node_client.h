@@ -22,7 +22,13 @@ struct node_request {
     bool wants_bytes;    /* the response is not JSON */
     bool is_quiet;       /* print no error on failure */
     bool may_be_missing; /* older nodes lack the route: their 404 is no failure */
+    bool may_be_invalid; /* the caller has another way to ask: a 400 is no failure */
     bool may_be_busy;    /* the caller asks again: a 503 is no failure */
+
+    /* If set, it gets the body of a 200 response piece by piece, and the response has none. It
+     * returns false to end the transfer. The caller must itself notice a body that broke off. */
+    bool (*take)(void *data, struct bytes piece);
+    void *data;
 };
 
 /* Sets the credentials for HTTPS: the file with the bearer token (or NULL), and the file with the
@@ -37,6 +43,7 @@ struct node_response {
     char *bytes;  /* the raw body, with wants_bytes */
     size_t n_bytes;
     bool is_missing; /* with may_be_missing: the node does not know the route */
+    bool is_invalid; /* with may_be_invalid: the node does not understand the request */
     bool is_busy;    /* with may_be_busy: other queries were ahead */
 };
 

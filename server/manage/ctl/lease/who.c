@@ -178,51 +178,66 @@ static bool is_empty(const struct node_response *answer)
            0;
 }
 
-/* Sends @query quietly. Returns true if it is answered; then the caller releases the response. */
-static bool asks(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
+/* Returns as node_call() does. If the node does not understand @query, the response is empty. */
+static int ask(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
 {
-    const struct node_request request = {
-        .socket = ctl_socket(line), .route = REQUEST(list_history), .query = query, .is_quiet = true
-    };
+    const struct node_request request = { .route = REQUEST(list_history),
+                                          .query = query,
+                                          .may_be_invalid = true };
 
-    return node_call(&request, NULL, ret_answer) == CTL_DONE;
+    return ctl_send(line, &request, NULL, ret_answer);
 }
 
-/* The same, but true only if there are rows. */
-static bool finds(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
-{
-    if (!asks(line, query, ret_answer)) {
-        return false;
-    }
-    if (is_empty(ret_answer)) {
-        node_response_deinit(ret_answer);
-        return false;
-    }
-    return true;
-}
-
-/* Returns true if some client ever had exactly the name in the argument, whatever the other options
- * select. Only otherwise is it searched for: "desk-1" must not find "desk-10". */
-static bool is_exact(const struct ctl_line *line)
+/* Finds out whether some client ever had exactly the name in the argument, whatever the other
+ * options select. Returns the exit code. */
+static int ask_if_exact(const struct ctl_line *line, bool *ret_is_exact)
 {
     char query[WHO_QUERY_MAX] = "limit=1";
     struct node_response answer;
 
-    if (!url_add_parameter(query, sizeof query, "who", line->arguments[0]) ||
-        !finds(line, query, &answer)) {
-        return false;
+    if (!url_add_parameter(query, sizeof query, "who", line->arguments[0])) {
+        return ctl_fail(CTL_USAGE, "the command line is too long");
     }
-    node_response_deinit(&answer);
-    return true;
+
+    const int exit = ask(line, query, &answer);
+
+    if (exit == CTL_DONE) {
+        *ret_is_exact = !is_empty(&answer);
+        node_response_deinit(&answer);
+    }
+    return exit;
 }
 
-/* Returns false if the node cannot search. Otherwise the caller releases the
- * response, which may be empty. */
-static bool searches(const struct ctl_line *line, const char *at, struct node_response *ret_answer)
+/* Sends @exact, and searches for the argument if nobody ever had that name: "desk-1" must not find
+ * "desk-10". An older node cannot search. Returns as node_call() does. */
+static int ask_for_name(
+    const struct ctl_line *line,
+    const struct node_request *exact,
+    const char *at,
+    struct node_response *ret_answer,
+    bool *ret_is_searched)
 {
     char query[WHO_QUERY_MAX];
+    bool is_exact = false;
+    int exit = ask(line, exact->query, ret_answer);
 
-    return make_query(line, "search", at, query) && asks(line, query, ret_answer);
+    if (exit != CTL_DONE || !is_empty(ret_answer)) {
+        return exit;
+    }
+    node_response_deinit(ret_answer);
+    exit = ask_if_exact(line, &is_exact);
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    if (!is_exact && make_query(line, "search", at, query)) {
+        exit = ask(line, query, ret_answer);
+        if (exit != CTL_DONE || !ret_answer->is_invalid) {
+            *ret_is_searched = true;
+            return exit;
+        }
+        node_response_deinit(ret_answer);
+    }
+    return node_call(exact, NULL, ret_answer);
 }
 
 /* Prints the refused clients. With JSON or CSV they go to standard error, apart from the leases. */
@@ -311,7 +326,8 @@ static void print_client(const struct ctl_line *line, const char *id)
     const struct node_request request = { .socket = ctl_socket(line),
                                           .route = REQUEST(get_machine),
                                           .values = { id },
-                                          .is_quiet = true };
+                                          .may_be_missing = true,
+                                          .may_be_invalid = true };
     struct node_response answer;
 
     if (node_call(&request, NULL, &answer) != CTL_DONE) {
@@ -358,19 +374,25 @@ static void print_unleased(const json_t *m)
     }
 }
 
-/* Prints the clients that @text finds by a reservation, block or label, and that have no lease. */
-static void print_found(const struct ctl_line *line, const char *text, bool is_after_more)
+/* Prints the clients that @text finds by a reservation, block or label, and that have no lease.
+ * Returns the exit code. */
+static int print_found(const struct ctl_line *line, const char *text, bool is_after_more)
 {
     char query[WHO_QUERY_MAX] = "";
     const struct node_request request = { .socket = ctl_socket(line),
                                           .route = REQUEST(list_machines),
                                           .query = query,
-                                          .is_quiet = true };
+                                          .may_be_missing = true };
     struct node_response answer;
 
-    if (!url_add_parameter(query, sizeof query, "search", text) ||
-        node_call(&request, NULL, &answer) != CTL_DONE) {
-        return;
+    if (!url_add_parameter(query, sizeof query, "search", text)) {
+        return ctl_fail(CTL_USAGE, "the command line is too long");
+    }
+
+    const int exit = node_call(&request, NULL, &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
     }
     for (size_t i = 0; i < count(answer.body, "machines"); i++) {
         const json_t *m = json_array_get(json_object_get(answer.body, "machines"), i);
@@ -383,25 +405,30 @@ static void print_found(const struct ctl_line *line, const char *text, bool is_a
         }
     }
     node_response_deinit(&answer);
+    return CTL_DONE;
 }
 
-/* Prints the client for which @address is reserved, if it has never had a lease. */
-static void print_owner(const struct ctl_line *line, const char *address)
+/* Prints the client for which @address is reserved, if it has never had a lease. Returns the exit
+ * code. */
+static int print_owner(const struct ctl_line *line, const char *address)
 {
     const struct node_request request = { .socket = ctl_socket(line),
                                           .route = REQUEST(get_machine),
                                           .values = { address },
-                                          .is_quiet = true };
+                                          .may_be_missing = true,
+                                          .may_be_invalid = true };
     struct node_response answer;
+    const int exit = node_call(&request, NULL, &answer);
 
-    if (node_call(&request, NULL, &answer) != CTL_DONE) {
-        return;
+    if (exit != CTL_DONE) {
+        return exit;
     }
     if (count(answer.body, "leases") + count(answer.body, "leases6") == 0 &&
         count(answer.body, "reservations") > 0) {
         print_unleased(answer.body);
     }
     node_response_deinit(&answer);
+    return CTL_DONE;
 }
 
 static void print_answer(
@@ -460,22 +487,21 @@ int ctl_who(const struct ctl_line *line)
         return ctl_fail(CTL_USAGE, "the command line is too long");
     }
 
-    const bool is_found = may_be_part && finds(line, query, &answer);
-    const bool is_searched =
-        may_be_part && !is_found && !is_exact(line) && searches(line, at, &answer);
-    const int exit = is_found || is_searched ? CTL_DONE : node_call(&request, NULL, &answer);
+    bool is_searched = false;
+    int exit = may_be_part ? ask_for_name(line, &request, at, &answer, &is_searched)
+                           : node_call(&request, NULL, &answer);
 
     if (exit != CTL_DONE) {
         return exit;
     }
     print_answer(line, &answer, format);
     if (is_searched && format == TABLE_HUMAN && at == NULL) {
-        print_found(line, line->arguments[0], !is_empty(&answer));
+        exit = print_found(line, line->arguments[0], !is_empty(&answer));
     } else if (
         line->n_arguments > 0 && !may_be_part && format == TABLE_HUMAN && at == NULL &&
         is_empty(&answer)) {
-        print_owner(line, line->arguments[0]);
+        exit = print_owner(line, line->arguments[0]);
     }
     node_response_deinit(&answer);
-    return CTL_DONE;
+    return exit;
 }
