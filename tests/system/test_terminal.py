@@ -1,13 +1,17 @@
 """What a person at a terminal is told and asked, and a script is not."""
 import fcntl
+import http.server
 import os
 import pty
 import re
+import socketserver
 import struct
 import termios
+import threading
 
 import pytest
-from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
+from commands import leasehold
+from conftest import LEASEHOLD, ask_for_text, network, no_crash, offline_ca_lab
 from lab import wait_for
 from rawclient import RawClient
 from terminal import on_a_terminal
@@ -123,6 +127,38 @@ def test_a_person_sees_the_numbers_of_raft_only_on_request(lab):
     assert not re.search(r"(?i)\b(term|index|digest|cluster|quorum|majority|rows|level)\b", head)
 
 
+def test_no_table_cuts_an_address(lab):
+    node = lab.nodes[1]
+    address, mac = node.sql("select address, hw_address from leases order by address limit 1")[0]
+    for words in (["who", address], ["lease", "list"], ["sql", "select * from leases"]):
+        for width in (80, 45):
+            said = re.sub(r"\033\[\dm", "", at_terminal(node, *words, width=width)[0])
+            assert address in said and mac in said and max(map(len, said.splitlines())) <= width, said
+
+
+@pytest.mark.parametrize("word, meant", [("leases", "lease list"), ("backup", "snapshot save")])
+def test_a_usual_word_leads_to_its_command(lab, word, meant):
+    said, code = at_terminal(lab.nodes[1], word)
+    assert code == 2 and f'did you mean "{meant}"?' in said
+
+
+@pytest.mark.parametrize("failing", ["/v1/history?who=", "/v1/history?limit=1", "/v1/history?search=", "/v1/machines?"])
+def test_who_takes_no_failure_for_an_empty_result(lab, tmp_path, failing):
+    class Proxy(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            is_late = self.path.startswith(failing)
+            status, _, text = (408, None, '{"detail": "too long"}') if is_late else ask_for_text(lab.nodes[1], "GET", self.path)
+            self.send_response_only(status)
+            self.end_headers()
+            self.wfile.write(text.encode())
+
+    with socketserver.UnixStreamServer(str(tmp_path / "api"), Proxy) as proxy:
+        threading.Thread(target=proxy.serve_forever, args=[0.01]).start()
+        done = leasehold("who", "nobody", socket_path=proxy.server_address)
+        proxy.shutdown()
+    assert done.returncode == 1 and "too long" in done.stderr
+
+
 def test_the_help_fits_the_terminal():
     said = on_a_terminal(80, "--help").splitlines()
     assert len(said) < 24 and max(map(len, said)) <= 80
@@ -140,6 +176,7 @@ def test_of_many_pools_a_person_sees_the_fullest(lab):
     said, _ = at_terminal(node, "status")
     pools = re.findall(r"^(\S+) +\S+ +\d+ +\d+ +\d+ +\d+ *$", said, re.M)
     assert len(pools) == 20 and pools[0] == "192.168.77.100" and "and 11 pools that have more free addresses" in said
+    assert said.splitlines()[0] in said.splitlines()[-8:], "the verdict has left the screen"
     assert "10.29.0.9 " in node.ctl("status")
     node.ctl("settings", "rollback", str(version_before))
 

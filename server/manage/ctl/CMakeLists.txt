@@ -19,6 +19,7 @@ add_library(ctl STATIC
   output/prefix_values.c
   output/refused.c
   output/review_text.c
+  output/screen.c
   output/table.c
   api/added_reservations.c
   api/change.c

@@ -85,6 +85,36 @@ static bool list_beginning_with(int n, char **words, char *out, size_t size)
     return out[0] != '\0';
 }
 
+/* Returns the command that people mean by @word, which is none, or NULL. */
+static const char *command_meant_by(const char *word)
+{
+    static const char *const synonyms[][2] = {
+        { "leases",       "lease list"       },
+        { "clients",      "lease list"       },
+        { "reservations", "reservation list" },
+        { "static",       "reservation list" },
+        { "blocks",       "block list"       },
+        { "nodes",        "node list"        },
+        { "prefixes",     "prefix list"      },
+        { "tokens",       "token list"       },
+        { "accounts",     "account list"     },
+        { "backup",       "snapshot save"    },
+        { "backups",      "snapshot save"    },
+        { "restore",      "snapshot restore" },
+        { "config",       "settings show"    },
+        { "history",      "who"              },
+        { "log",          "events"           },
+        { "logs",         "events"           },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(synonyms); i++) {
+        if (strcmp(word, synonyms[i][0]) == 0) {
+            return synonyms[i][1];
+        }
+    }
+    return NULL;
+}
+
 static int unknown_command(int argc, char **argv)
 {
     char words[64];
@@ -111,9 +141,15 @@ static int unknown_command(int argc, char **argv)
     for (unsigned i = 0; i < ctl_n_commands; i++) {
         nearest_try(&nearest, ctl_commands[i].name);
     }
-    if (nearest.best != NULL) {
+
+    const char *meant = command_meant_by(argv[0]);
+
+    if (meant == NULL || (has_more && nearest.best != NULL)) {
+        meant = nearest.best;
+    }
+    if (meant != NULL) {
         return ctl_fail(
-            CTL_USAGE, "there is no command \"%s\"; did you mean \"%s\"?", words, nearest.best);
+            CTL_USAGE, "there is no command \"%s\"; did you mean \"%s\"?", words, meant);
     }
     if (family[0] != '\0') {
         return ctl_fail(CTL_USAGE, "there is no command \"%s\"; there is: %s", words, family);

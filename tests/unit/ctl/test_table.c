@@ -112,6 +112,48 @@ TEST(addresses_are_cut_last_and_a_wrapped_column_never)
     }
 }
 
+TEST(a_row_whose_addresses_do_not_fit_is_a_record)
+{
+    static const char *const more[] = { "ADDRESS", "CLIENT", "NAME", "at" };
+    struct table *t = table_new(more, 4);
+    json_t *row = json_pack(
+        "[s, s, n, s]", "192.168.100.21", "02:00:00:00:09:15", "2026-03-02T12:24:00.000Z");
+    json_t *values[4];
+
+    for (unsigned i = 0; i < 4; i++) {
+        values[i] = json_array_get(row, i);
+    }
+    assert_true(table_add(t, values) && table_add(t, values));
+
+    char *text = printed(t, 64);
+
+#define RECORD \
+    "ADDRESS  192.168.100.21\nCLIENT   02:00:00:00:09:15\nat       2026-03-02T12:24:00.000Z\n"
+    assert_string_equal(text, RECORD "\n" RECORD);
+    free(text);
+    text = printed(t, 65);
+    assert_non_null(strstr(text, "\n192.168.100.21  02:00:00:00:09:15        2026-03-02T12:24:"));
+    free(text);
+    json_decref(row);
+    (void)table_free(t);
+}
+
+TEST(a_text_is_not_cut_within_an_address)
+{
+    struct table *t = table_new(names, 2);
+    json_t *const row[] = { json_string("node 2 (192.168.1.210) is up"), json_string("x") };
+
+    assert_true(table_add(t, row));
+
+    char *text = printed(t, 33);
+
+    assert_string_equal(text, "ADDRESS                  HOSTNAME\nnode 2 (...              x\n");
+    free(text);
+    json_decref(row[0]);
+    json_decref(row[1]);
+    (void)table_free(t);
+}
+
 TEST(csv_quotes_what_needs_it)
 {
     struct table *t = two_rows();
@@ -171,7 +213,7 @@ TEST(letters_of_all_languages_are_printed_and_marks_that_turn_a_line_are_not)
         "B\u00fcro                    \u6771\u4eac\n"
         "a\\xe2\\x80\\xaeb\\xc2\\x85  x\n");
     free(text);
-    text = printed(t, 9);
+    text = printed(t, 18);
     assert_string_equal(
         text,
         "ADDRESS   HOSTNAME\n"
@@ -207,6 +249,8 @@ int main(void)
         cmocka_unit_test(columns_are_aligned_and_control_bytes_escaped),
         cmocka_unit_test(letters_that_a_sentence_quotes_are_letters_again),
         cmocka_unit_test(a_narrow_terminal_cuts_the_widest_column),
+        cmocka_unit_test(a_row_whose_addresses_do_not_fit_is_a_record),
+        cmocka_unit_test(a_text_is_not_cut_within_an_address),
         cmocka_unit_test(csv_quotes_what_needs_it),
         cmocka_unit_test(numbers_truth_and_nothing_have_a_text),
         cmocka_unit_test(a_real_number_has_the_digits_that_sqlite_prints),

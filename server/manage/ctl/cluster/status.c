@@ -13,6 +13,7 @@
 #include "server/manage/ctl/output/pools6.h"
 #include "server/manage/ctl/output/prefix_values.h"
 #include "server/manage/ctl/output/refused.h"
+#include "server/manage/ctl/output/screen.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/settings/settings_outdated.h"
 #include "server/services/json/member.h"
@@ -171,26 +172,27 @@ static void print_alerts(const json_t *s)
 }
 
 /* Nodes before 0.5.0 send no verdict. */
-static void print_older_headline(const json_t *s)
+static void print_older_headline(const json_t *s, const char *where)
 {
     const size_t n = json_array_size(json_object_get(s, "alerts"));
 
     if (n > 0) {
         (void)printf("%zu %s you\n", n, n == 1 ? "thing needs" : "things need");
     } else if (json_array_size(json_object_get(s, "refused")) > 0) {
-        (void)puts("The nodes are well, but some clients got no address: see below");
+        (void)printf("The nodes are well, but some clients got no address: see %s\n", where);
     } else {
         (void)puts("All is well");
     }
 }
 
-static void print_verdict(const json_t *s)
+/* @where says where the details are: "below" or "above". */
+static void print_verdict(const json_t *s, const char *where)
 {
     const json_t *verdict = json_object_get(s, "verdict");
 
     if (verdict == NULL) {
         if (table_terminal_width(stdout) > 0) {
-            print_older_headline(s);
+            print_older_headline(s, where);
         }
         return;
     }
@@ -204,7 +206,7 @@ static void print_verdict(const json_t *s)
     }
     print_line("", member_text(verdict, "headline"));
     if (json_array_size(json_object_get(verdict, "refused")) > 0) {
-        (void)puts("Some clients got no address: see below");
+        (void)printf("Some clients got no address: see %s\n", where);
     }
 }
 
@@ -593,10 +595,46 @@ static void print_events(const json_t *s)
     }
 }
 
+struct shown {
+    const struct ctl_line *line;
+    const json_t *status;
+};
+
+static void print_status(const void *data)
+{
+    const struct shown *shown = data;
+    const json_t *s = shown->status;
+    const bool is_brief =
+        table_terminal_width(stdout) > 0 && shown->line->values[CTL_OPTION_VERBOSE] == NULL;
+
+    print_verdict(s, "below");
+    if (table_terminal_width(stdout) > 0) {
+        print_alerts_with_steps(s, is_brief);
+        print_head(s, is_brief);
+    } else {
+        print_head(s, is_brief);
+        print_alerts(s);
+    }
+    ctl_print_file_notes(s);
+    snapshot_secrets_advise(s);
+    print_members(s, is_brief);
+    if (member_is_true(s, "is_witness")) {
+        (void)puts("\nThis node is a witness: it stores the leases and votes, but answers no "
+                   "clients.");
+    } else {
+        print_networks(s);
+    }
+    print_pools(s);
+    pools6_print(json_object_get(s, "pools6"));
+    prefix_values_print(json_object_get(s, "named_prefixes"));
+    refused_print(json_object_get(s, "refused"), true);
+    refused_print_waits(json_object_get(s, "waits"), false, true);
+    print_events(s);
+}
+
+/* Repeats the verdict at the end if it has scrolled off the screen. */
 static int show(const struct ctl_line *line, enum table_format format)
 {
-    const bool is_brief =
-        table_terminal_width(stdout) > 0 && line->values[CTL_OPTION_VERBOSE] == NULL;
     struct node_response answer;
     int exit = node_get_status(ctl_socket(line), NODE_PRINT_ERRORS, &answer);
 
@@ -607,30 +645,9 @@ static int show(const struct ctl_line *line, enum table_format format)
         (void)json_dumpf(
             answer.body, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII | JSON_SHORT_REALS);
         (void)putchar('\n');
-    } else {
-        print_verdict(answer.body);
-        if (table_terminal_width(stdout) > 0) {
-            print_alerts_with_steps(answer.body, is_brief);
-            print_head(answer.body, is_brief);
-        } else {
-            print_head(answer.body, is_brief);
-            print_alerts(answer.body);
-        }
-        ctl_print_file_notes(answer.body);
-        snapshot_secrets_advise(answer.body);
-        print_members(answer.body, is_brief);
-        if (member_is_true(answer.body, "is_witness")) {
-            (void)puts("\nThis node is a witness: it stores the leases and votes, but answers no "
-                       "clients.");
-        } else {
-            print_networks(answer.body);
-        }
-        print_pools(answer.body);
-        pools6_print(json_object_get(answer.body, "pools6"));
-        prefix_values_print(json_object_get(answer.body, "named_prefixes"));
-        refused_print(json_object_get(answer.body, "refused"), true);
-        refused_print_waits(json_object_get(answer.body, "waits"), false, true);
-        print_events(answer.body);
+    } else if (screen_is_filled_by(print_status, &(struct shown){ line, answer.body })) {
+        (void)putchar('\n');
+        print_verdict(answer.body, "above");
     }
     node_response_deinit(&answer);
     (void)fflush(stdout);

@@ -36,25 +36,41 @@ struct table {
         char *text;
         bool is_text; /* a string, which may be untrusted; not a number */
     } *cells;         /* in row-major order */
+
+    struct column {
+        unsigned width;
+        unsigned least; /* to which a terminal may narrow it */
+    } *columns;
+
+    bool has_heading; /* table_flush() has printed it */
 };
 
 struct table *table_new(const char *const *names, unsigned n_columns)
 {
     struct table *t = calloc(1, sizeof *t);
 
-    if (t != NULL) {
-        t->names = names;
-        t->n_columns = n_columns;
+    if (t == NULL) {
+        return NULL;
     }
-    return t;
+    t->names = names;
+    t->n_columns = n_columns;
+    t->columns = calloc(n_columns + 1, sizeof *t->columns);
+    return t->columns == NULL ? table_free(t) : t;
+}
+
+static void drop_rows(struct table *t)
+{
+    for (size_t i = 0; i < t->n_rows * t->n_columns; i++) {
+        free(t->cells[i].text);
+    }
+    t->n_rows = 0;
 }
 
 struct table *table_free(struct table *t)
 {
     if (t != NULL) {
-        for (size_t i = 0; i < t->n_rows * t->n_columns; i++) {
-            free(t->cells[i].text);
-        }
+        drop_rows(t);
+        free(t->columns);
         free(t->cells);
         free(t);
     }
@@ -261,23 +277,6 @@ bool table_add(struct table *t, json_t *const *values)
     return is_complete;
 }
 
-void table_offer_last(struct table *t, enum table_format format)
-{
-    unsigned n = t->n_columns - 1;
-    bool is_read = format == TABLE_HUMAN && table_terminal_width(stdout) > 0;
-
-    for (size_t row = 0; is_read && row < t->n_rows; row++) {
-        if (t->cells[row * t->n_columns + n].is_text) {
-            return;
-        }
-    }
-    for (size_t row = 0; row < t->n_rows; row++) {
-        free(t->cells[row * t->n_columns + n].text);
-        memmove(&t->cells[row * n], &t->cells[row * t->n_columns], n * sizeof *t->cells);
-    }
-    t->n_columns = n;
-}
-
 /* --- aligned tables --- */
 
 void table_wrap_last(struct table *t)
@@ -324,14 +323,17 @@ static unsigned width_of(const char *text)
     return width;
 }
 
-static void measure(const struct table *t, unsigned *widths)
+/* Widens the columns for the headings and for the present rows. */
+static void measure(const struct table *t)
 {
     for (unsigned c = 0; c < t->n_columns; c++) {
-        widths[c] = width_of(t->names[c]);
+        struct column *column = &t->columns[c];
+
+        column->width = column->width == 0 ? width_of(t->names[c]) : column->width;
         for (size_t r = 0; r < t->n_rows; r++) {
             unsigned n = width_of(cell_at(t, r, c)->text);
 
-            widths[c] = n > widths[c] ? n : widths[c];
+            column->width = n > column->width ? n : column->width;
         }
     }
 }
@@ -349,44 +351,93 @@ static bool is_address(const char *text)
            (strlen(text) == MAC_LENGTH && strspn(text, "0123456789abcdef:") == MAC_LENGTH);
 }
 
-/* Returns a bit for each of the first 64 columns that has IP or MAC addresses. */
-static uint64_t address_columns(const struct table *t)
+/* Without its zone, a time would be misread. SQL has times in columns of any name. */
+static bool is_time(const char *text)
 {
-    uint64_t columns = 0;
+    struct tm tm = { .tm_isdst = 0 };
 
-    for (unsigned c = 0; c < t->n_columns && c < 64; c++) {
-        for (size_t r = 0; r < t->n_rows && (columns >> c & 1) == 0; r++) {
-            columns |= (uint64_t)is_address(cell_at(t, r, c)->text) << c;
-        }
-    }
-    return columns;
+    return strptime(text, "%Y-%m-%dT%T", &tm) != NULL;
 }
 
-/* Narrows the widest column that is not @kept, until the table fits or none can shrink. Times are
- * never truncated: without the time zone they would be misread. */
-static void fit(const struct table *t, unsigned *widths, unsigned width, uint64_t kept)
+/* Returns the width to which @column may shrink from @width. Addresses and times stay whole. */
+static unsigned narrowest(const struct table *t, unsigned column, unsigned width)
 {
-    unsigned n = t->n_columns;
+    unsigned least = is_of_times(t->names[column]) || width < NARROWEST ? width : NARROWEST;
+
+    for (size_t r = 0; r < t->n_rows && least < width; r++) {
+        const char *text = cell_at(t, r, column)->text;
+
+        if (width_of(text) > least && (is_address(text) || is_time(text))) {
+            least = width_of(text);
+        }
+    }
+    return least;
+}
+
+/* Narrows the widest of the first @n columns until they fit into @width. Returns false if they
+ * cannot. */
+static bool fit(const struct table *t, unsigned n, unsigned width)
+{
+    struct column *columns = t->columns;
     unsigned sum = n == 0 ? 0 : (n - 1) * GAP;
 
+    localise(t);
+    memset(columns, 0, t->n_columns * sizeof *columns);
+    measure(t);
     for (unsigned c = 0; c < n; c++) {
-        sum += widths[c];
+        columns[c].least = narrowest(t, c, columns[c].width);
+        sum += columns[c].width;
     }
-    while (width > 0 && sum > width) {
-        unsigned widest = n;
+    for (; sum > width; sum--) {
+        struct column *widest = NULL;
 
-        for (unsigned c = 0; c < n; c++) {
-            bool is_wider = widest == n || widths[c] > widths[widest];
-            bool is_kept = c < 64 && (kept >> c & 1) != 0;
-
-            widest = is_wider && !is_kept && !is_of_times(t->names[c]) ? c : widest;
+        for (struct column *c = columns; c < columns + n; c++) {
+            if (c->width > c->least && (widest == NULL || c->width > widest->width)) {
+                widest = c;
+            }
         }
-        if (widest == n || widths[widest] <= NARROWEST) {
-            return;
+        if (widest == NULL) {
+            return false;
         }
-        widths[widest]--;
-        sum--;
+        widest->width--;
     }
+    return true;
+}
+
+void table_offer_last(struct table *t, enum table_format format)
+{
+    const unsigned n = t->n_columns - 1;
+    const unsigned width = format == TABLE_HUMAN ? table_terminal_width(stdout) : 0;
+    bool has_text = false;
+
+    for (size_t row = 0; width > 0 && row < t->n_rows; row++) {
+        has_text = has_text || cell_at(t, row, n)->is_text;
+    }
+    if (has_text && (fit(t, n + 1, width) || !fit(t, n, width))) {
+        return;
+    }
+    for (size_t row = 0; row < t->n_rows; row++) {
+        free(t->cells[row * t->n_columns + n].text);
+        memmove(&t->cells[row * n], &t->cells[row * t->n_columns], n * sizeof *t->cells);
+    }
+    t->n_columns = n;
+}
+
+/* Returns @n, or the start of the address that a cut of @text after @n bytes would split. */
+static size_t before_address(const char *text, size_t n)
+{
+    static const char around[] = " ,;=()\"";
+    char word[2 * IP_TEXT_MAX];
+    size_t start = n;
+
+    while (start > 0 && strchr(around, text[start - 1]) == NULL) {
+        start--;
+    }
+
+    const size_t length = strcspn(text + start, around);
+
+    (void)snprintf(word, sizeof word, "%.*s", (int)length, text + start);
+    return start + length > n && is_address(word) ? start : n;
 }
 
 static void print_cell(FILE *to, const char *text, unsigned width, bool is_last)
@@ -396,10 +447,11 @@ static void print_cell(FILE *to, const char *text, unsigned width, bool is_last)
     if (text[fitting(text, width, &n)] == '\0') {
         (void)fputs(text, to);
     } else {
-        size_t n_bytes = fitting(text, width - 3, &n);
+        const size_t n_fitting = fitting(text, width - 3, &n);
+        const size_t n_bytes = before_address(text, n_fitting);
 
         (void)fprintf(to, "%.*s...", (int)n_bytes, text);
-        n += 3;
+        n = n + 3 - (unsigned)(n_fitting - n_bytes); /* an address is ASCII */
     }
     if (!is_last) {
         (void)fprintf(to, "%*s", (int)(width - n + GAP), "");
@@ -424,48 +476,78 @@ static void print_wrapped(FILE *to, const char *text, unsigned column, unsigned 
     (void)fputs(text, to);
 }
 
-void table_print(const struct table *t, FILE *to, unsigned width)
+static void print_heading(const struct table *t, FILE *to)
 {
-    unsigned *widths = calloc(t->n_columns + 1, sizeof *widths);
-    bool has_colour = table_has_colour(to);
+    const bool has_colour = table_has_colour(to);
 
-    if (widths == NULL) {
-        return;
-    }
-
-    if (width > 0) {
-        localise(t);
-    }
-    measure(t, widths);
-    fit(t, widths, width, width == 0 ? 0 : address_columns(t));
-    fit(t, widths, width, 0);
     (void)fputs(has_colour ? "\033[1m" : "", to);
     for (unsigned c = 0; c < t->n_columns; c++) {
-        print_cell(to, t->names[c], widths[c], c + 1 == t->n_columns);
+        print_cell(to, t->names[c], t->columns[c].width, c + 1 == t->n_columns);
     }
     (void)fputs(has_colour ? "\033[0m\n" : "\n", to);
+}
+
+static void print_rows(const struct table *t, FILE *to)
+{
     for (size_t r = 0; r < t->n_rows; r++) {
-        for (unsigned c = 0, column = 0; c < t->n_columns; column += widths[c++] + GAP) {
+        for (unsigned c = 0, at = 0; c < t->n_columns; at += t->columns[c++].width + GAP) {
             if (t->wraps_last && c + 1 == t->n_columns) {
-                print_wrapped(to, cell_at(t, r, c)->text, column, widths[c]);
+                print_wrapped(to, cell_at(t, r, c)->text, at, t->columns[c].width);
             } else {
-                print_cell(to, cell_at(t, r, c)->text, widths[c], c + 1 == t->n_columns);
+                print_cell(to, cell_at(t, r, c)->text, t->columns[c].width, c + 1 == t->n_columns);
             }
         }
         (void)fputc('\n', to);
     }
-    free(widths);
+}
+
+/* Prints each row as a paragraph, with a line for each cell that is not empty. Nothing is cut. */
+static void print_records(const struct table *t, FILE *to, unsigned width)
+{
+    unsigned indent = 0;
+
+    for (unsigned c = 0; c < t->n_columns; c++) {
+        indent = width_of(t->names[c]) > indent ? width_of(t->names[c]) : indent;
+    }
+
+    const unsigned rest = width > indent + GAP ? width - indent - GAP : 1;
+
+    for (size_t r = 0; r < t->n_rows; r++) {
+        (void)fputs(r == 0 ? "" : "\n", to);
+        for (unsigned c = 0; c < t->n_columns; c++) {
+            if (cell_at(t, r, c)->text[0] != '\0') {
+                print_cell(to, t->names[c], indent, false);
+                print_wrapped(to, cell_at(t, r, c)->text, indent + GAP, rest);
+                (void)fputc('\n', to);
+            }
+        }
+    }
+}
+
+void table_print(const struct table *t, FILE *to, unsigned width)
+{
+    measure(t);
+    if (width > 0 && !fit(t, t->n_columns, width) && t->n_rows > 0) {
+        print_records(t, to, width);
+    } else {
+        print_heading(t, to);
+        print_rows(t, to);
+    }
 }
 
 /* --- CSV --- */
 
-void table_print_csv(const struct table *t, FILE *to)
+static void print_csv_heading(const struct table *t, FILE *to)
 {
     for (unsigned c = 0; c < t->n_columns; c++) {
         (void)fputs(c == 0 ? "" : ",", to);
         csv_put_text(to, t->names[c], false);
     }
     (void)fputs("\r\n", to);
+}
+
+static void print_csv_rows(const struct table *t, FILE *to)
+{
     for (size_t r = 0; r < t->n_rows; r++) {
         for (unsigned c = 0; c < t->n_columns; c++) {
             (void)fputs(c == 0 ? "" : ",", to);
@@ -477,24 +559,57 @@ void table_print_csv(const struct table *t, FILE *to)
     }
 }
 
+void table_print_csv(const struct table *t, FILE *to)
+{
+    print_csv_heading(t, to);
+    print_csv_rows(t, to);
+}
+
+/* --- tables of any length --- */
+
+void table_rehearse(struct table *t)
+{
+    measure(t);
+    drop_rows(t);
+}
+
+void table_flush(struct table *t, FILE *to, enum table_format format)
+{
+    if (format != TABLE_CSV) {
+        measure(t);
+    }
+    if (!t->has_heading) {
+        (format == TABLE_CSV ? print_csv_heading : print_heading)(t, to);
+        t->has_heading = true;
+    }
+    (format == TABLE_CSV ? print_csv_rows : print_rows)(t, to);
+    drop_rows(t);
+}
+
 /* --- terminal and options --- */
+
+/* While screen_is_filled_by() counts lines, the stream `stdout` has no descriptor. */
+static int descriptor_of(FILE *to)
+{
+    return to == stdout ? STDOUT_FILENO : fileno(to);
+}
 
 unsigned table_terminal_width(FILE *to)
 {
     struct winsize size = { .ws_col = 0 };
 
-    if (isatty(fileno(to)) == 0) {
+    if (isatty(descriptor_of(to)) == 0) {
         return 0;
     }
-    return ioctl(fileno(to), TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col
-                                                                        : WIDTH_DEFAULT;
+    return ioctl(descriptor_of(to), TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col
+                                                                               : WIDTH_DEFAULT;
 }
 
 bool table_has_colour(FILE *to)
 {
     const char *no_colour = getenv("NO_COLOR");
 
-    return isatty(fileno(to)) != 0 && (no_colour == NULL || no_colour[0] == '\0');
+    return isatty(descriptor_of(to)) != 0 && (no_colour == NULL || no_colour[0] == '\0');
 }
 
 bool table_format_of(const struct ctl_line *line, enum table_format *ret_format)

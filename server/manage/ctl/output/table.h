@@ -9,9 +9,10 @@
  * Prints rows as an aligned table or as CSV.
  *
  * On a terminal, the widest columns are narrowed until the table fits, and truncated cells end in
- * "...". Output to a pipe is never truncated. All text is escaped, so that a client's data cannot
- * send control sequences to the terminal. Printable Unicode stays as it is (LC_CTYPE must be
- * UTF-8). Times are local on a terminal, and UTC elsewhere.
+ * "...". Addresses and times are never cut: if that leaves too little room, each row is printed as
+ * a record, with a line for each cell. Output to a pipe is never truncated. All text is escaped, so
+ * that a client's data cannot send control sequences to the terminal. Printable Unicode stays as it
+ * is (LC_CTYPE must be UTF-8). Times are local on a terminal, and UTC elsewhere.
  */
 enum table_format {
     TABLE_HUMAN,
@@ -29,12 +30,19 @@ struct table *table_free(struct table *t);
 bool table_add(struct table *t, json_t *const *values);
 
 /* Makes the last column optional: removes it unless the table goes to a terminal and some row has
- * text there. So the columns that scripts parse do not change. */
+ * text there. So the columns that scripts parse do not change. It is also removed if only then
+ * the table fits. */
 void table_offer_last(struct table *t, enum table_format format);
 
 /* Prints the table in at most @width columns; 0 means a pipe, without a limit. */
 void table_print(const struct table *t, FILE *to, unsigned width);
 void table_print_csv(const struct table *t, FILE *to);
+
+/* For a pipe that gets more rows than fit into memory. table_flush() prints the rows so far, with
+ * the heading the first time, and drops them. A column widens when a row needs it.
+ * table_rehearse() only widens the columns for the rows, and drops them. */
+void table_flush(struct table *t, FILE *to, enum table_format format);
+void table_rehearse(struct table *t);
 
 /* Prints to standard output: as CSV for TABLE_CSV, else as a table that fits the terminal. */
 void table_show(const struct table *t, enum table_format format);
