@@ -179,9 +179,9 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
     told = in_time(lambda: leasehold("sql", many.format(1000000), "--limit", "100", socket_path=node.socket),
                    lambda done: "took too long" in done.stderr)
     assert told.returncode == 0 and "only 16 rows fit into an answer" in told.stderr
-    cut, whole = (in_time(lambda n=n: leasehold("sql", many.format(n), "--format", "csv", socket_path=node.socket),
-                          lambda done: "took too long" in done.stderr) for n in (1000000, 1))
-    assert cut.returncode == 1 and "the result is incomplete: only 16 rows" in cut.stderr
+    status, _, body = in_time(lambda: sql(node, many.format(1000000), all=True))
+    assert status == 200 and body["truncated"] and len(body["rows"]) == 16
+    whole = leasehold("sql", many.format(1), "--format", "csv", socket_path=node.socket)
     assert (whole.returncode, whole.stderr, whole.stdout.splitlines()[50000:]) == (0, "", ["50000,x"])
     status, _, body = in_time(lambda: sql(node, many.format(1)))
     assert status == 200 and body["truncated"] and len(body["rows"]) == 10000

@@ -144,6 +144,7 @@ REQUESTS = [
     ("POST", "/v1/leases/192.168.77.160:release", None, {}, 404),
     ("POST", "/v1/leases/x:release", None, {}, 400),
     ("POST", "/v1/sql", {"sql": "select address, 1, null from leases"}, {}, 200),
+    ("POST", "/v1/sql", {"sql": "select json(value) from json_each('[1, \"{\"]')", "all": True, "stream": True}, {}, 200),
     ("GET", "/v1/activity", None, {}, 200),
     ("GET", "/v1/activity?by=people&limit=2", None, {}, 200),
     ("GET", "/v1/activity?by=nobody", None, {}, 400),

@@ -1,12 +1,14 @@
 """Whatever people ask the database, a node lives with 512 MB, and clients notice nothing."""
 import json
 import os
+import signal
 import socket
+import subprocess
 import threading
 import time
 
 import pytest
-from conftest import apply_settings, ask_for_text, network, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, apply_settings, ask_for_text, network, no_crash, offline_ca_lab
 from lab import wait_for
 from rawclient import ACK, RawClient
 from stopwatch import Stopwatch
@@ -155,11 +157,12 @@ def parent_of(pid):
         return None
 
 
-def test_a_node_that_stops_waits_for_no_question():
+@pytest.mark.parametrize("more", [{}, {"all": True, "stream": True}])
+def test_a_node_that_stops_waits_for_no_question(more):
     with offline_ca_lab(nodes=1) as lab:
         lab.start(network())
         node = lab.nodes[1]
-        slow = ask_slowly(node, b"POST /v1/sql", json.dumps({"sql": f"{ONES}) select count(*) from r"}).encode())
+        slow = ask_slowly(node, b"POST /v1/sql", json.dumps({"sql": f"{ONES}) select count(*) from r", **more}).encode())
         assert wait_for(lambda: children(node)), "nobody works on the question"
         pids = children(node)
         watch = Stopwatch(lab)
@@ -167,6 +170,50 @@ def test_a_node_that_stops_waits_for_no_question():
         assert watch.seconds() < 4
         assert not [pid for pid in pids if os.path.exists(f"/proc/{pid}")]
         slow.close()
+
+
+WIDE = ") select n, printf('%.*c', 10000, 'x') from r"  # 10 kB a row
+
+
+def export(node, sql):
+    return subprocess.Popen([LEASEHOLD, "sql", sql, "--format", "csv", "--socket", node.socket],
+                            stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+
+def outcome(command):
+    """The exit code, the number of lines, and standard error."""
+    with command:
+        n = sum(1 for _ in command.stdout)
+        return command.wait(), n, command.stderr.read()
+
+
+def test_an_export_that_is_not_read_keeps_nobody_waiting_and_fails_if_it_is_killed(cluster):
+    node = cluster.nodes[1]
+    with export(node, ONES + WIDE) as endless:
+        assert endless.stdout.readline().startswith("n,")
+        child, = children(node)
+        assert ask(node, "select 1")[1]["rows"] == [[1]]
+        assert outcome(export(node, "select 1")) == (0, 2, "")
+        os.kill(int(child), signal.SIGKILL)
+        code, _, said = outcome(endless)
+    assert code == 3 and "the result is incomplete: it broke off" in said
+
+
+def test_an_export_ends_with_its_reader(cluster):
+    node = cluster.nodes[1]
+    with export(node, f"{ONES}) select count(*) from r") as endless:
+        assert wait_for(lambda: children(node))
+        endless.kill()
+    assert wait_for(lambda: not children(node), 20)
+
+
+def test_an_export_tells_why_it_has_failed(cluster):
+    node = cluster.nodes[1]
+    assert outcome(export(node, "select * from nothing_"))[::2] == (1, "leasehold: no such table: nothing_\n")
+    assert outcome(export(node, f"{ONES}) select json(iif(n < 3, n, '{{')) from r")) == (
+        1, 3, "leasehold: the result is incomplete after 2 rows: malformed JSON\n")
+    code, _, said = outcome(export(node, "select 1 from leases where expires_at < datetime('now')"))
+    assert code == 0 and "warning: expires_at is compared with a time in another format" in said
 
 
 def test_answers_that_nobody_reads_take_a_bounded_part(cluster):

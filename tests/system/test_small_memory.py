@@ -1,8 +1,10 @@
 """The limits of a node follow the memory of its container. test_small_routers.py has a host that really is small."""
 import contextlib
+import pathlib
 import re
 
 import pytest
+from conftest import LEASEHOLD
 from first_start import Visitor, uploads
 from joining import host
 from lab import request, wait_for
@@ -50,6 +52,14 @@ def test_a_query_gets_a_share(node):
     assert "more than 16 MB" in node.owner.post("/v1/sql", {"sql": f"{LONG_ROWS} order by x"}, 413)["detail"]
     result = node.owner.post("/v1/sql", {"sql": LONG_ROWS})
     assert result["truncated"] and len(result["rows"]) == 4 * MB // 100_000
+
+
+def test_an_export_is_not_kept_in_memory(node):
+    """These are 60 MB, and the command may have 40."""
+    rows = "with n(i) as (values (1) union all select i + 1 from n limit 60000) select i, hex(zeroblob(500)) from n"
+    is_sanitized = re.search(rb"__[at]san_init", pathlib.Path(LEASEHOLD).read_bytes())  # its shadow memory counts
+    limit = "" if is_sanitized else "ulimit -d 40000;"
+    assert node.sh(f"{limit} (leasehold sql '{rows}' --format csv; echo $?) | tail -n 2 | cut -d, -f1").split() == ["60000", "0"]
 
 
 def test_a_socket_gets_a_share(node):

@@ -67,6 +67,7 @@ add_library(admin STATIC
   cluster/sign_in_password.c
   cluster/sign_in_provider.c
   cluster/sql.c
+  cluster/sql_export.c
   cluster/tokens.c
   cluster/trust.c
   cluster/upgrade.c

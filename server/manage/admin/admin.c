@@ -13,6 +13,7 @@
 #include "server/manage/admin/cluster/account_keeper.h"
 #include "server/manage/admin/cluster/provider.h"
 #include "server/manage/admin/cluster/sign_in.h"
+#include "server/manage/admin/cluster/sql_export.h"
 #include "server/manage/admin/common/call.h"
 #include "server/manage/admin/common/destinations.h"
 #include "server/manage/admin/events/event_stream.h"
@@ -30,7 +31,7 @@
 struct admin {
     struct calls *calls;
     int stop_fd; /* eventfd that aborts SQL processes and notifications at shutdown */
-    struct query_gate gate;
+    struct query_gate gate, exports;
     struct pool_rows *pools;
     struct lease_cache *leases;
     struct http *http;
@@ -59,7 +60,7 @@ static struct http_options options_of(struct admin *a)
         .gate = &a->gate,
         .pools = a->pools,
         .leases = a->leases,
-        .sql_process = { "/proc/self/exe", a->stop_fd },
+        .sql_process = { "/proc/self/exe", a->stop_fd, &a->exports },
         .sessions = a->sessions,
         .oidc = a->oidc,
         .https = &sources->config->https,
@@ -157,13 +158,22 @@ static int init_gates(struct admin *a)
 {
     int r = query_gate_init(&a->gate, QUERY_GATE_WAIT_MS);
 
-    a->stop_fd = r != 0 ? -1 : eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    return r;
+    if (r != 0) {
+        return r;
+    }
+    r = query_gate_init(&a->exports, SQL_EXPORT_WAIT_MS);
+    if (r != 0) {
+        query_gate_deinit(&a->gate);
+        return r;
+    }
+    a->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    return 0;
 }
 
 static void deinit_gates(struct admin *a)
 {
     (void)close(a->stop_fd);
+    query_gate_deinit(&a->exports);
     query_gate_deinit(&a->gate);
 }
 
@@ -279,6 +289,7 @@ struct admin *admin_free(struct admin *a)
     }
     calls_stop(a->calls);
     query_gate_stop(&a->gate);
+    query_gate_stop(&a->exports);
     if (a->pools != NULL) {
         pool_rows_stop(a->pools);
     }

@@ -584,7 +584,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Views: leases, active_leases, history, events, reservations, blocks, labels, pools, "
                 "networks, settings, nodes, cluster; see leasehold-sql(5). A query may take 8 "
                 "seconds. A terminal gets at most 10000 rows. Without --limit, a pipe or a file "
-                "gets every row, or the command fails.",
+                "gets a minute and every row, or the command fails.",
         .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(LIMIT)),
         .run = ctl_sql,
     },

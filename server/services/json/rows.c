@@ -9,6 +9,8 @@
 #include "base/printable.h"
 #include "server/services/json/real.h"
 
+enum { DUMP_FLAGS = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_ENCODE_ANY | JSON_SHORT_REALS };
+
 struct builder {
     enum rows_shape shape;
     unsigned n_columns, n_rows;
@@ -73,9 +75,7 @@ static int take_text(const char *text, size_t n, void *data)
 
 static void dump(struct builder *b, json_t *value_take)
 {
-    const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_ENCODE_ANY | JSON_SHORT_REALS;
-
-    if (value_take == NULL || json_dump_callback(value_take, take_text, b, flags) != 0) {
+    if (value_take == NULL || json_dump_callback(value_take, take_text, b, DUMP_FLAGS) != 0) {
         b->has_failed = b->has_failed || !b->is_full;
     }
     json_decref(value_take);
@@ -203,6 +203,64 @@ int rows_run(
         rows_deinit(&rows);
     }
     *ret_rows = rows;
+    return r;
+}
+
+static bool write_head(const struct builder *b)
+{
+    return fputs("{\"columns\":", b->out) >= 0 &&
+           json_dumpf(b->names, b->out, JSON_COMPACT | JSON_ENSURE_ASCII) == 0 &&
+           fputs(",\"rows\":[", b->out) >= 0;
+}
+
+static bool write_row(void *data, unsigned n, const struct query_cell *cells)
+{
+    struct builder *b = data;
+
+    if (is_too_long(b, n, cells)) {
+        return false;
+    }
+
+    json_t *row = row_value(b, n, cells);
+
+    b->has_failed = b->has_failed || row == NULL ||
+                    !(b->n_rows == 0 ? write_head(b) : fputs(",\n", b->out) >= 0) ||
+                    json_dumpf(row, b->out, DUMP_FLAGS) != 0;
+    json_decref(row);
+    b->n_rows += !b->has_failed;
+    return !b->has_failed;
+}
+
+int rows_write(
+    const char *database,
+    const char *sql,
+    const struct query_limits *limits,
+    FILE *out,
+    struct rows *ret_rows)
+{
+    struct builder b = {
+        .shape = ROWS_AS_ARRAYS,
+        .names = json_array(),
+        .out = out,
+        .bytes_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT),
+    };
+    const struct query_sink sink = { .data = &b, .columns = take_columns, .row = write_row };
+
+    *ret_rows = (struct rows){ .n = 0 };
+
+    int r = query_run(database, sql, limits, &sink, ret_rows->error);
+
+    if (b.has_failed || (r == 0 && b.n_rows == 0 && !write_head(&b))) {
+        r = ERR_NOMEM;
+    } else if (r == QUERY_TRUNCATED) {
+        (void)snprintf(ret_rows->error, QUERY_ERROR_MAX, "a row is larger than an answer may be");
+        r = QUERY_TOO_LARGE;
+    }
+    if (r == 0 || b.n_rows > 0) {
+        (void)fputc(']', out);
+    }
+    ret_rows->n = b.n_rows;
+    json_decref(b.names);
     return r;
 }
 

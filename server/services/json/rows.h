@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stdio.h>
 
 #include "base/bytes.h"
 #include "base/ip4.h"
@@ -44,6 +45,18 @@ int rows_run(
     enum rows_shape shape,
     struct rows *ret_rows);
 void rows_deinit(struct rows *r);
+
+/*
+ * Like rows_run() with ROWS_AS_ARRAYS, but writes the rows to @out as they come, as the start of a
+ * JSON object: {"columns":[...],"rows":[...] with each row on a line of its own. If it fails before
+ * the first row, it writes nothing. *@ret_rows gets only `n` and `error`.
+ */
+int rows_write(
+    const char *database,
+    const char *sql,
+    const struct query_limits *limits,
+    FILE *out,
+    struct rows *ret_rows);
 
 /* Returns @text as a new JSON string. If it is not valid UTF-8, unprintable bytes are escaped as
  * \xNN. */

@@ -1,5 +1,6 @@
 #include <stdlib.h>
 
+#include "server/manage/admin/cluster/sql_export.h"
 #include "server/manage/admin/common/handler.h"
 #include "server/manage/admin/leases/lent_overlay.h"
 
@@ -12,7 +13,6 @@ enum { TIME_LIMIT_MS = QUERY_GATE_WAIT_MS - 2000 };
 static int run_in_process(
     const struct http_request *request, const char *sql, uint32_t n_rows, struct rows *ret_rows)
 {
-    handler_wait_for_database(request);
     if (query_gate_enter(request->gate) != 0) {
         *ret_rows = (struct rows){ .n = 0 };
         return ROWS_BUSY;
@@ -27,7 +27,50 @@ static int run_in_process(
     return r;
 }
 
-/* The body is {"sql": "...", "limit": n} or {"sql": "...", "all": true}. */
+static void answer_failure(struct http_answer *answer, int outcome, const char *error, int limit_ms)
+{
+    if (outcome == QUERY_TOO_LONG) {
+        http_problemf(
+            answer,
+            MHD_HTTP_REQUEST_TIMEOUT,
+            "the statement took too long: at most %d seconds; %s",
+            limit_ms / 1000,
+            limit_ms < SQL_EXPORT_MS ? "leasehold sql into a pipe or a file gets a minute"
+                                     : "ask for less at a time");
+    } else {
+        handler_query_error(answer, outcome, error);
+    }
+}
+
+static void answer_whole(
+    const struct http_request *request, struct http_answer *answer, const char *sql, uint32_t n)
+{
+    struct rows rows;
+    const int r = run_in_process(request, sql, n, &rows);
+
+    if (r != 0) {
+        answer_failure(answer, r, rows.error, TIME_LIMIT_MS);
+        return;
+    }
+    handler_answer_rows(answer, &rows, "rows", NULL);
+    rows_deinit(&rows);
+}
+
+/* While another export runs, the limits of `all` apply. So a long one keeps no script waiting. */
+static void answer_stream(
+    const struct http_request *request, struct http_answer *answer, const char *sql)
+{
+    char error[QUERY_ERROR_MAX];
+    const int r = sql_export_begin(request, sql, answer, error);
+
+    if (r == ROWS_BUSY) {
+        answer_whole(request, answer, sql, ROWS_OF_EXPORT_MAX);
+    } else if (r != 0) {
+        answer_failure(answer, r, error, SQL_EXPORT_MS);
+    }
+}
+
+/* The body is {"sql": "...", "limit": n} or {"sql": "...", "all": true, "stream": true}. */
 void api_sql(const struct http_request *request, struct http_answer *answer)
 {
     json_t *body = http_json_body(request, answer);
@@ -35,7 +78,6 @@ void api_sql(const struct http_request *request, struct http_answer *answer)
     json_t *limit = json_object_get(body, "limit");
     json_t *all = json_object_get(body, "all");
     json_int_t n = limit == NULL ? ROWS_MAX : json_integer_value(limit); /* 0 if not a number */
-    struct rows rows;
 
     if (body == NULL) {
         return;
@@ -51,24 +93,11 @@ void api_sql(const struct http_request *request, struct http_answer *answer)
         json_decref(body);
         return;
     }
-
-    int r =
-        run_in_process(request, sql, json_is_true(all) ? ROWS_OF_EXPORT_MAX : (uint32_t)n, &rows);
-
+    handler_wait_for_database(request);
+    if (json_is_true(all) && json_is_true(json_object_get(body, "stream"))) {
+        answer_stream(request, answer, sql);
+    } else {
+        answer_whole(request, answer, sql, json_is_true(all) ? ROWS_OF_EXPORT_MAX : (uint32_t)n);
+    }
     json_decref(body);
-    if (r == QUERY_TOO_LONG) {
-        http_problemf(
-            answer,
-            MHD_HTTP_REQUEST_TIMEOUT,
-            "the statement took too long: at most %d seconds; sqlite3 -readonly on the node's "
-            "leases.db has no such limit",
-            TIME_LIMIT_MS / 1000);
-        return;
-    }
-    if (r != 0) {
-        handler_query_error(answer, r, rows.error);
-        return;
-    }
-    handler_answer_rows(answer, &rows, "rows", NULL);
-    rows_deinit(&rows);
 }

@@ -78,6 +78,11 @@ static int socket_of(struct MHD_Connection *connection)
     return info == NULL ? -1 : info->connect_fd;
 }
 
+int http_socket(const struct http_request *request)
+{
+    return socket_of(request->connection);
+}
+
 const char *http_author(const struct http_request *request, char *out)
 {
     const int fd = socket_of(request->connection);

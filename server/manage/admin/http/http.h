@@ -99,6 +99,9 @@ void http_route_methods(const char *path, char ret_methods[HTTP_ALLOW_MAX]);
  * the peer's user name on the unix socket, unless that is a deputy (deputy.h). Returns @out. */
 const char *http_author(const struct http_request *request, char *out);
 
+/* Returns the descriptor of the request's connection, or -1. */
+int http_socket(const struct http_request *request);
+
 /* CSRF check for HTTPS. Returns NULL, or the refusal if a page of another site may have caused
  * the request. */
 const char *http_check_origin(struct MHD_Connection *connection, bool is_change);

@@ -47,41 +47,72 @@ static int read_answer(int fd, struct rows *ret_rows)
     return response.outcome;
 }
 
-static int run_child(
-    const struct sql_process_config *config, struct bytes input, unsigned ms, struct rows *ret_rows)
+int sql_process_wait(
+    const struct sql_process_config *config, struct bytes input, unsigned ms, int output_fd)
 {
     char *const none[] = { NULL };
     char why[PROGRAM_WHY_MAX];
-    int fd = memfd_create("answer", MFD_CLOEXEC);
     const struct program_run run = {
         .path = config->program,
         .argument = SQL_PROCESS_ARGUMENT,
         .environment = none,
         .input = input,
-        .output_fd = fd,
+        .output_fd = output_fd,
         .timeout_ms = ms + GRACE_MS,
         .stop_fd = config->stop_fd,
         .kept = CAPABILITY(CAP_DAC_OVERRIDE), /* root may run on another user's database */
     };
-    int r = ERR_IO;
+
+    switch (program_run(&run, why)) {
+    case 0:
+        return 0;
+    case PROGRAM_TOO_LONG:
+    case PROGRAM_STOPPED:
+        return QUERY_TOO_LONG;
+    default:
+        log_warning("no-question", "reason=\"%s\"", why);
+        return ERR_IO;
+    }
+}
+
+static int run_child(
+    const struct sql_process_config *config, struct bytes input, unsigned ms, struct rows *ret_rows)
+{
+    const int fd = memfd_create("answer", MFD_CLOEXEC);
 
     if (fd < 0) {
         return ERR_NOMEM;
     }
-    switch (program_run(&run, why)) {
-    case 0:
+
+    int r = sql_process_wait(config, input, ms, fd);
+
+    if (r == 0) {
         r = read_answer(fd, ret_rows);
-        break;
-    case PROGRAM_TOO_LONG:
-    case PROGRAM_STOPPED:
-        r = QUERY_TOO_LONG;
-        break;
-    default:
-        log_warning("no-question", "reason=\"%s\"", why);
-        break;
     }
     (void)close(fd);
     return r;
+}
+
+struct sql_process_request *sql_process_request_new(
+    const char *database, const char *sql, const struct query_limits *limits, size_t *ret_n)
+{
+    const size_t n_sql = strlen(sql) + 1;
+    const size_t n_overlay = limits->overlay == NULL ? 0 : strlen(limits->overlay) + 1;
+    struct sql_process_request *request = calloc(1, sizeof *request + n_sql + n_overlay);
+
+    if (request == NULL) {
+        return NULL;
+    }
+    request->limits = *limits;
+    (void)snprintf(request->database, sizeof request->database, "%s", database);
+    request->n_sql = n_sql;
+    request->n_overlay = n_overlay;
+    memcpy(request + 1, sql, n_sql);
+    if (limits->overlay != NULL) {
+        memcpy((char *)(request + 1) + n_sql, limits->overlay, n_overlay);
+    }
+    *ret_n = sizeof *request + n_sql + n_overlay;
+    return request;
 }
 
 int sql_process_run(
@@ -91,28 +122,17 @@ int sql_process_run(
     const struct query_limits *limits,
     struct rows *ret_rows)
 {
-    const size_t n_sql = strlen(sql) + 1;
-    const size_t n_overlay = limits->overlay == NULL ? 0 : strlen(limits->overlay) + 1;
-    const size_t n = n_sql + n_overlay;
-    struct sql_process_request *request = NULL;
-    int r = ERR_NOMEM;
+    size_t n = 0;
 
     *ret_rows = (struct rows){ .n = 0 };
     if (config->program == NULL) {
         return rows_run(database, sql, limits, ROWS_AS_ARRAYS, ret_rows);
     }
-    request = calloc(1, sizeof *request + n);
-    if (request != NULL) {
-        request->limits = *limits;
-        (void)snprintf(request->database, sizeof request->database, "%s", database);
-        request->n_sql = n_sql;
-        request->n_overlay = n_overlay;
-        memcpy(request + 1, sql, n_sql);
-        if (limits->overlay != NULL) {
-            memcpy((char *)(request + 1) + n_sql, limits->overlay, n_overlay);
-        }
-        r = run_child(config, bytes_of(request, sizeof *request + n), limits->ms, ret_rows);
-    }
+
+    struct sql_process_request *request = sql_process_request_new(database, sql, limits, &n);
+    const int r =
+        request == NULL ? ERR_NOMEM : run_child(config, bytes_of(request, n), limits->ms, ret_rows);
+
     free(request);
     return r;
 }

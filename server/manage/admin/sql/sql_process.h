@@ -11,9 +11,12 @@
  */
 #define SQL_PROCESS_ARGUMENT "answer-question" /* argv[1] of the child process */
 
+struct query_gate;
+
 struct sql_process_config {
-    const char *program; /* NULL: run the statement on the calling thread */
-    int stop_fd;         /* becomes readable at shutdown */
+    const char *program;        /* NULL: run the statement on the calling thread */
+    int stop_fd;                /* becomes readable at shutdown */
+    struct query_gate *exports; /* admits one streamed result at a time; NULL: none */
 };
 
 /* Runs rows_run() with ROWS_AS_ARRAYS in a child process, and blocks until it ends. Returns like

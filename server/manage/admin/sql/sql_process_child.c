@@ -1,9 +1,9 @@
+#include <stdio_ext.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "base/err.h"
 #include "base/memory.h"
 #include "server/manage/admin/sql/sql_process_ipc.h"
 
@@ -50,10 +50,54 @@ static char *read_text(size_t size)
     return NULL;
 }
 
+/* Ends the JSON object that rows_write() has begun. Returns false if it cannot be written. */
+static bool end_export(int outcome, const char *error)
+{
+    json_t *detail = rows_text(error[0] == '\0' ? "the database cannot be read" : error);
+    const bool is_written =
+        printf(",\"next\":null,\"truncated\":%s", outcome == 0 ? "false" : "true,\"detail\":") >
+            0 &&
+        (outcome == 0 || json_dumpf(detail, stdout, JSON_ENCODE_ANY | JSON_ENSURE_ASCII) == 0) &&
+        puts("}") >= 0 && fflush(stdout) == 0;
+
+    json_decref(detail);
+    return is_written;
+}
+
+static bool write_export(const struct sql_process_request *request, const char *sql)
+{
+    static char buffer[64 * 1024];
+    struct sql_process_response response = { .outcome = 0 };
+
+    (void)setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
+    response.outcome = rows_write(request->database, sql, &request->limits, stdout, &response.rows);
+    if (response.outcome == 0 || response.rows.n > 0) {
+        return end_export(response.outcome, response.rows.error);
+    }
+    __fpurge(stdout); /* a first row that could not be finished */
+    return write_all("", 1) && write_all(&response, sizeof response);
+}
+
+static bool write_result(const struct sql_process_request *request, const char *sql)
+{
+    struct sql_process_response response = { .outcome = 0 };
+
+    response.outcome =
+        rows_run(request->database, sql, &request->limits, ROWS_AS_ARRAYS, &response.rows);
+    response.n_columns = size_of(response.rows.columns);
+    response.n_list = size_of(response.rows.list);
+
+    const bool is_written = write_all(&response, sizeof response) &&
+                            write_all(response.rows.columns, response.n_columns) &&
+                            write_all(response.rows.list, response.n_list);
+
+    rows_deinit(&response.rows);
+    return is_written;
+}
+
 int sql_process_main(void)
 {
     struct sql_process_request request;
-    struct sql_process_response response = { .outcome = ERR_NOMEM };
 
     (void)prctl(PR_SET_NAME, "question");
     memory_mark_expendable();
@@ -66,19 +110,11 @@ int sql_process_main(void)
 
     request.limits.overlay = overlay;
     request.limits.has_own_process = true;
-    if (sql != NULL && (overlay != NULL || request.n_overlay == 0)) {
-        response.outcome =
-            rows_run(request.database, sql, &request.limits, ROWS_AS_ARRAYS, &response.rows);
-    }
+
+    const bool is_written = sql != NULL && (overlay != NULL || request.n_overlay == 0) &&
+                            (request.is_export ? write_export : write_result)(&request, sql);
+
     free(sql);
     free(overlay);
-    response.n_columns = size_of(response.rows.columns);
-    response.n_list = size_of(response.rows.list);
-
-    bool is_written = write_all(&response, sizeof response) &&
-                      write_all(response.rows.columns, response.n_columns) &&
-                      write_all(response.rows.list, response.n_list);
-
-    rows_deinit(&response.rows);
     return is_written ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -134,7 +134,7 @@ static void check_log(struct report *r, const char *path)
 /* Hooks are started in the same way as the process of a query. */
 static void check_programs(struct report *r, const char *database)
 {
-    const struct sql_process_config child = { "/proc/self/exe", -1 };
+    const struct sql_process_config child = { .program = "/proc/self/exe", .stop_fd = -1 };
     const struct query_limits limits = { .ms = QUERY_MS, .rows = 1 };
     struct rows rows;
 

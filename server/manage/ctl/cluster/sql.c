@@ -1,22 +1,23 @@
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "base/memory.h"
 #include "server/config/values.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/common/command.h"
-#include "server/manage/ctl/output/table.h"
-#include "server/services/json/real.h"
+#include "server/manage/ctl/output/sql_advice.h"
+#include "server/manage/ctl/output/sql_rows.h"
+#include "server/services/json/member.h"
+#include "server/services/json/rows.h"
 
 /* `leasehold sql`: runs a read-only query on a node's database, and prints the rows. */
 
-enum { ROWS_MAX = 10000 };
-
-/* A node before 0.7 ignores `all`, and reports its result as truncated. */
+/* A node before 0.8 ignores `stream`, and one before 0.7 `all`. They report a result that they have
+ * cut as truncated. */
 static char *body_of(const char *statement, uint64_t limit, bool is_export)
 {
     json_t *body = is_export
-                       ? json_pack("{s:s, s:b}", "sql", statement, "all", true)
+                       ? json_pack("{s:s, s:b, s:b}", "sql", statement, "all", true, "stream", true)
                        : json_pack("{s:s, s:I}", "sql", statement, "limit", (json_int_t)limit);
     char *text = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
 
@@ -24,83 +25,28 @@ static char *body_of(const char *statement, uint64_t limit, bool is_export)
     return text;
 }
 
-/* Prints the rows as a list of objects. */
-static void print_objects(const json_t *columns, const json_t *rows)
+static bool take_piece(void *data, struct bytes piece)
 {
-    size_t i = 0;
-    json_t *row = NULL;
-
-    json_array_foreach(rows, i, row)
-    {
-        json_t *object = json_object();
-        size_t c = 0;
-        json_t *value = NULL;
-
-        json_array_foreach(row, c, value)
-        {
-            (void)json_object_set(object, json_string_value(json_array_get(columns, c)), value);
-        }
-        (void)fputs(i == 0 ? "[\n" : ",\n", stdout);
-        (void)json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SHORT_REALS);
-        json_decref(object);
-    }
-    (void)puts(i == 0 ? "[]" : "\n]");
+    return sql_rows_take(data, piece);
 }
 
-static bool fill(struct table *t, const json_t *rows, size_t n_columns)
+/* Reports why the result is truncated: by a failure, the row limit, or the size of a response.
+ * Returns the exit code: an export fails, because nobody may be reading standard error. */
+static int report_truncated(const json_t *response, size_t n_rows, uint64_t limit, bool is_export)
 {
-    json_t **values = calloc(n_columns + 1, sizeof(json_t *));
-    size_t i = 0;
-    json_t *row = NULL;
-    bool is_complete = values != NULL;
+    if (member_text(response, "detail")[0] != '\0') {
+        char prefix[80];
 
-    json_array_foreach(rows, i, row)
-    {
-        for (size_t c = 0; c < n_columns && is_complete; c++) {
-            values[c] = json_array_get(row, c);
-        }
-        is_complete = is_complete && table_add(t, values);
+        (void)snprintf(
+            prefix, sizeof prefix, "leasehold: the result is incomplete after %zu rows: ", n_rows);
+        table_print_error(prefix, member_text(response, "detail"));
+        return CTL_REFUSED;
     }
-    free(values);
-    return is_complete;
-}
-
-/* Escapes the headings too, because a statement can give a column any name. Returns the exit
- * code. */
-static int print_table(const json_t *columns, const json_t *rows, enum table_format format)
-{
-    size_t n = json_array_size(columns);
-    char **names = calloc(n + 1, sizeof(char *));
-    bool is_complete = names != NULL;
-
-    for (size_t i = 0; i < n && is_complete; i++) {
-        names[i] = table_text(json_string_value(json_array_get(columns, i)));
-        is_complete = names[i] != NULL;
-    }
-
-    struct table *t = is_complete ? table_new((const char *const *)names, (unsigned)n) : NULL;
-
-    is_complete = t != NULL && fill(t, rows, n);
-    if (is_complete) {
-        table_show(t, format);
-    }
-    t = table_free(t);
-    for (size_t i = 0; i < n && names != NULL; i++) {
-        free(names[i]);
-    }
-    free(names);
-    return is_complete ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
-}
-
-/* Reports why the result is truncated: by the row limit, or by the size of a response. Returns the
- * exit code: an export fails, because nobody may be reading standard error. */
-static int report_truncated(size_t n_rows, uint64_t limit, bool is_export)
-{
     if (is_export) {
         return ctl_fail(
             CTL_REFUSED,
-            "the result is incomplete: only %zu rows fit into an answer. Ask for fewer columns or "
-            "rows, or read the database with sqlite3 -readonly",
+            "the result is incomplete: only %zu rows fit into an answer, because the node is busy "
+            "with another export, or older than 0.8. Try again later, or ask for less",
             n_rows);
     }
     if (n_rows < limit) {
@@ -110,15 +56,39 @@ static int report_truncated(size_t n_rows, uint64_t limit, bool is_export)
     return ctl_fail(CTL_DONE, "there are more than %llu rows", (unsigned long long)limit);
 }
 
+/* Prints the rest of the result, and returns the exit code. */
+static int conclude(struct sql_rows *rows, uint64_t limit, bool is_export)
+{
+    json_t *response = sql_rows_end(rows, !is_export);
+    int exit = CTL_DONE;
+
+    if (fflush(stdout) != 0 || ferror(stdout)) {
+        exit = ctl_fail(CTL_REFUSED, "the output is incomplete: it cannot be written");
+    } else if (response == NULL) {
+        exit = ctl_fail(
+            CTL_UNREACHABLE,
+            "the result is incomplete: it broke off after %zu rows. The query's minute is over, "
+            "memory has run out, or the node has stopped",
+            rows->n_rows);
+    } else if (member_is_true(response, "truncated")) {
+        exit = report_truncated(response, rows->n_rows, limit, is_export);
+    }
+    json_decref(response);
+    return exit;
+}
+
 int ctl_sql(const struct ctl_line *line)
 {
-    enum table_format format = TABLE_HUMAN;
+    struct sql_rows rows = { .to = stdout,
+                             .width = table_terminal_width(stdout),
+                             .held_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT) };
     uint64_t limit = ROWS_MAX;
     const char *given = line->values[CTL_OPTION_LIMIT];
-    const bool is_export = given == NULL && table_terminal_width(stdout) == 0;
+    const bool is_export = given == NULL && rows.width == 0;
+    char advice[SQL_ADVICE_MAX];
     struct node_response answer;
 
-    if (!table_format_of(line, &format)) {
+    if (!table_format_of(line, &rows.format)) {
         return CTL_USAGE;
     }
     if (given != NULL && (!values_parse_number(given, ROWS_MAX, &limit) || limit == 0)) {
@@ -131,24 +101,22 @@ int ctl_sql(const struct ctl_line *line)
         return ctl_fail(CTL_REFUSED, "the statement is not UTF-8 text");
     }
 
-    int exit = node_query_sql(ctl_socket(line), bytes_of_text(body), &answer);
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(sql),
+                                          .body = bytes_of_text(body),
+                                          .type = "application/json",
+                                          .take = take_piece,
+                                          .data = &rows };
+    int exit = node_call(&request, NULL, &answer);
 
     free(body);
-    if (exit != CTL_DONE) {
-        return exit;
+    if (exit == CTL_DONE) {
+        node_response_deinit(&answer);
+        exit = conclude(&rows, limit, is_export);
     }
-
-    const json_t *columns = json_object_get(answer.body, "columns");
-    const json_t *rows = json_object_get(answer.body, "rows");
-
-    if (format == TABLE_JSON) {
-        print_objects(columns, rows);
-    } else {
-        exit = print_table(columns, rows, format);
+    if (exit == CTL_DONE && sql_advice_on_times(line->arguments[0], advice)) {
+        table_print_error("leasehold: warning: ", advice);
     }
-    if (exit == CTL_DONE && json_is_true(json_object_get(answer.body, "truncated"))) {
-        exit = report_truncated(json_array_size(rows), limit, is_export);
-    }
-    node_response_deinit(&answer);
+    sql_rows_deinit(&rows);
     return exit;
 }

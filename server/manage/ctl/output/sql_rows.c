@@ -1,0 +1,219 @@
+#include "server/manage/ctl/output/sql_rows.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "server/services/json/member.h"
+#include "server/services/json/real.h"
+
+enum {
+    CELLS_MAX = 2000,            /* SQLite's own limit */
+    ROW_MAX = 256 * 1024 * 1024, /* as JSON */
+};
+
+static const char rows_key[] = ",\"rows\":[";
+
+static const json_t *columns_of(const struct sql_rows *s)
+{
+    return json_object_get(s->head, "columns");
+}
+
+static void consume(struct sql_rows *s, size_t n)
+{
+    memmove(s->text, s->text + n, s->n - n);
+    s->n -= n;
+}
+
+/* Escapes the headings too, because a statement can give a column any name. */
+static bool make_table(struct sql_rows *s)
+{
+    const size_t n = json_array_size(columns_of(s));
+
+    s->names = n == 0 || n > CELLS_MAX ? NULL : calloc(n + 1, sizeof(char *));
+    for (size_t i = 0; s->names != NULL && i < n; i++) {
+        const char *name = json_string_value(json_array_get(columns_of(s), i));
+
+        s->names[i] = name == NULL ? NULL : table_text(name);
+        if (s->names[i] == NULL) {
+            return false;
+        }
+    }
+    s->table = s->names == NULL ? NULL : table_new((const char *const *)s->names, (unsigned)n);
+    return s->table != NULL;
+}
+
+/* Consumes the text before the first row. The key cannot be within a string, where its quotes would
+ * be escaped. */
+static bool read_head(struct sql_rows *s)
+{
+    char *key = s->n == 0 ? NULL : memmem(s->text, s->n, rows_key, strlen(rows_key));
+
+    if (key == NULL) {
+        return false;
+    }
+
+    const size_t n = (size_t)(key - s->text);
+
+    *key = '}';
+    s->head = json_loadb(s->text, n + 1, 0, NULL);
+    consume(s, n + strlen(rows_key));
+    return make_table(s);
+}
+
+static bool add_row(struct sql_rows *s, const json_t *row)
+{
+    json_t *values[CELLS_MAX];
+
+    for (size_t c = 0; c < json_array_size(columns_of(s)); c++) {
+        values[c] = json_array_get(row, c);
+    }
+    return table_add(s->table, values);
+}
+
+static bool rehearse_row(struct sql_rows *s, const json_t *row)
+{
+    const bool is_added = add_row(s, row);
+
+    if (is_added) {
+        table_rehearse(s->table);
+    }
+    return is_added;
+}
+
+static bool print_object(struct sql_rows *s, const json_t *row)
+{
+    json_t *object = json_object();
+    bool is_made = object != NULL;
+
+    for (size_t c = 0; is_made && c < json_array_size(row); c++) {
+        const char *name = json_string_value(json_array_get(columns_of(s), c));
+
+        is_made = json_object_set(object, name, json_array_get(row, c)) == 0;
+    }
+    is_made = is_made && fputs(s->n_rows == 0 ? "[\n" : ",\n", s->to) >= 0 &&
+              json_dumpf(object, s->to, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SHORT_REALS) == 0;
+    json_decref(object);
+    return is_made;
+}
+
+/* A terminal's table needs all rows, of which there are few, to fit its columns. */
+static bool is_fitted(const struct sql_rows *s)
+{
+    return s->format == TABLE_HUMAN && s->width > 0;
+}
+
+static bool print_row(struct sql_rows *s, const json_t *row)
+{
+    if (!(s->format == TABLE_JSON ? print_object(s, row) : add_row(s, row))) {
+        return false;
+    }
+    if (s->format != TABLE_JSON && !is_fitted(s)) {
+        table_flush(s->table, s->to, s->format);
+    }
+    s->n_rows++;
+    return !ferror(s->to);
+}
+
+/* Calls @take for each row whose line is complete. Returns the length of their text. */
+static size_t each_row(struct sql_rows *s, bool (*take)(struct sql_rows *s, const json_t *row))
+{
+    size_t at = 0;
+
+    while (!s->has_failed && at < s->n && s->text[at] == '[') {
+        const char *end = memchr(s->text + at, '\n', s->n - at);
+        json_error_t error;
+
+        if (end == NULL) {
+            break;
+        }
+
+        const size_t n = (size_t)(end - s->text) - at;
+        json_t *row = json_loadb(s->text + at, n, JSON_DISABLE_EOF_CHECK, &error);
+
+        s->has_failed = row == NULL || !take(s, row);
+        at += end[-1] == ',' ? n + 1 : (size_t)error.position;
+        json_decref(row);
+    }
+    return s->has_failed ? 0 : at;
+}
+
+static void print_held(struct sql_rows *s)
+{
+    if (s->head == NULL) {
+        s->has_failed = !read_head(s);
+        if (s->format == TABLE_HUMAN && !is_fitted(s)) {
+            (void)each_row(s, rehearse_row);
+        }
+    }
+    if (!s->has_failed) {
+        consume(s, each_row(s, print_row));
+    }
+}
+
+bool sql_rows_take(struct sql_rows *s, struct bytes piece)
+{
+    s->has_failed =
+        s->has_failed || s->n > ROW_MAX || !ARRAY_RESERVE(s->text, s->capacity, s->n + piece.n + 1);
+    if (s->has_failed) {
+        return false;
+    }
+    memcpy(s->text + s->n, piece.at, piece.n);
+    s->n += piece.n;
+    if ((s->head != NULL || s->n > s->held_max) && memchr(piece.at, '\n', piece.n) != NULL) {
+        print_held(s);
+    }
+    return !s->has_failed;
+}
+
+/* Returns the members before and after `rows`, or NULL unless only the latter are left. */
+static json_t *read_tail(struct sql_rows *s)
+{
+    if (s->has_failed || s->n < 2 || s->text[0] != ']') {
+        return NULL;
+    }
+
+    const size_t start = s->text[1] == ',' ? 1 : 0;
+
+    s->text[start] = '{';
+
+    json_t *tail = json_loadb(s->text + start, s->n - start, 0, NULL);
+
+    if (json_object_update(tail, s->head) != 0) {
+        json_decref(tail);
+        return NULL;
+    }
+    return tail;
+}
+
+json_t *sql_rows_end(struct sql_rows *s, bool may_be_truncated)
+{
+    if (!s->has_failed) {
+        print_held(s);
+    }
+
+    json_t *others = read_tail(s);
+
+    if (others == NULL) {
+        return NULL;
+    }
+    if (is_fitted(s)) {
+        table_print(s->table, s->to, s->width);
+    } else if (s->format != TABLE_JSON) {
+        table_flush(s->table, s->to, s->format); /* the heading, if there was no row */
+    } else if (may_be_truncated || !member_is_true(others, "truncated")) {
+        (void)fputs(s->n_rows == 0 ? "[]\n" : "\n]\n", s->to);
+    }
+    return others;
+}
+
+void sql_rows_deinit(struct sql_rows *s)
+{
+    s->table = table_free(s->table);
+    for (size_t i = 0; s->names != NULL && s->names[i] != NULL; i++) {
+        free(s->names[i]);
+    }
+    free(s->names);
+    json_decref(s->head);
+    free(s->text);
+}

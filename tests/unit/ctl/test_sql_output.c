@@ -1,0 +1,122 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/manage/ctl/output/sql_advice.h"
+#include "server/manage/ctl/output/sql_rows.h"
+#include "support/test.h"
+
+#define COLUMNS "{\"columns\":[\"n\",\",\\\"rows\\\":[\"]"
+#define ROWS    ",\"rows\":[[1,\"],\"],\n[22222,null],\n[3,55.6]]"
+
+static const char streamed[] = COLUMNS ROWS ",\"next\":null,\"truncated\":false}\n";
+static const char whole[] = COLUMNS ",\"truncated\":false,\"next\":null" ROWS "}\n";
+
+static char printed[256];
+
+/* Gives @body octet by octet. Returns whether it counts as whole. */
+static bool print(struct bytes body, enum table_format format, size_t held_max)
+{
+    struct sql_rows s = { .format = format, .held_max = held_max };
+
+    printed[0] = '\0';
+    s.to = fmemopen(printed, sizeof printed, "w");
+    assert_non_null(s.to);
+    for (size_t i = 0; i < body.n; i++) {
+        assert_true(sql_rows_take(&s, bytes_slice(body, i, 1)));
+        assert_true(held_max > 0 || s.n < 100);
+    }
+
+    json_t *others = sql_rows_end(&s, false);
+    const bool is_whole = json_is_false(json_object_get(others, "truncated"));
+
+    json_decref(others);
+    assert_int_equal(fclose(s.to), 0);
+    sql_rows_deinit(&s);
+    return is_whole;
+}
+
+TEST(both_layouts_give_the_same_rows_however_much_is_held)
+{
+    for (unsigned i = 0; i < 2 * sizeof whole; i++) {
+        const struct bytes body = bytes_of_text(i % 2 == 0 ? streamed : whole);
+
+        assert_true(print(body, TABLE_CSV, i / 2));
+        assert_string_equal(printed, "n,\",\"\"rows\"\":[\"\r\n1,\"],\"\r\n22222,\r\n3,55.6\r\n");
+    }
+}
+
+TEST(held_rows_are_aligned_and_later_ones_widen_their_column)
+{
+    assert_true(print(bytes_of_text(streamed), TABLE_HUMAN, 1000));
+    assert_string_equal(printed, "n      ,\"rows\":[\n1      ],\n22222  \n3      55.6\n");
+    assert_true(print(bytes_of_text(streamed), TABLE_HUMAN, 0));
+    assert_string_equal(printed, "n  ,\"rows\":[\n1  ],\n22222  \n3      55.6\n");
+}
+
+TEST(no_rows_are_a_heading_or_an_empty_list)
+{
+    const struct bytes body =
+        bytes_of_text("{\"columns\":[\"n\"],\"rows\":[],\"truncated\":false}\n");
+
+    assert_true(print(body, TABLE_CSV, 0));
+    assert_string_equal(printed, "n\r\n");
+    assert_true(print(body, TABLE_JSON, 1000));
+    assert_string_equal(printed, "[]\n");
+}
+
+TEST(a_body_that_breaks_off_is_never_whole_and_gives_no_valid_json)
+{
+    for (size_t n = 0; n < strlen(streamed) - 1; n++) {
+        assert_false(print(bytes_of(streamed, n), TABLE_JSON, n % 2 * 1000));
+        assert_null(json_loads(printed, 0, NULL));
+    }
+    assert_false(print(bytes_of_text(COLUMNS ROWS ",\"truncated\":true}\n"), TABLE_JSON, 0));
+    assert_null(json_loads(printed, 0, NULL));
+}
+
+TEST(a_time_column_is_not_compared_with_another_format)
+{
+    static const char *const wrong[][2] = {
+        { "expires_at",   "select * from leases where expires_at < datetime('now', '+3 hours')" },
+        { "l.expires_at", "where (DATETIME ('now')>=l.expires_at)"                              },
+        { "at",           "where at between '2026-03-02T00' and /* ' */ '2026-03-02 12:00'"     },
+        { "ended_at",     "where datetime('now') not between datetime(started_at) and ended_at" },
+        { "ended_at",     "and coalesce(ended_at, 'x') > current_timestamp"                     },
+        { "renewed_at",   "having max(\"renewed_at\") < (select datetime('now'))"               },
+        { "held_until",   "where not held_until > unixepoch()"                                  },
+        { "at_ms",        "where at_ms > datetime('now')"                                       },
+    };
+    static const char *const right[] = {
+        "where datetime(expires_at) < datetime('2026-03-02 15:00+03:00')",
+        "where datetime(coalesce(ended_at, 'now')) > '2026-03-02 15:00'",
+        "where expires_at < '2026-03-02T15:00' and datetime('now') > '2026' or at >= date('now')",
+        "where at_ms > unixepoch() * 1000 -- at > datetime('now')",
+        "where started_at < ended_at and x = 'at < datetime(1)'",
+        "select julianday('now') - julianday(at) > 1, at, datetime(at) from events",
+        ")) ((((((((((((((((((((((((((((((((((((((((((( '",
+    };
+    char advice[SQL_ADVICE_MAX];
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(wrong); i++) {
+        assert_true(sql_advice_on_times(wrong[i][1], advice));
+        advice[strcspn(advice, " ")] = '\0';
+        assert_string_equal(advice, wrong[i][0]);
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(right); i++) {
+        assert_false(sql_advice_on_times(right[i], advice));
+    }
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(both_layouts_give_the_same_rows_however_much_is_held),
+        cmocka_unit_test(held_rows_are_aligned_and_later_ones_widen_their_column),
+        cmocka_unit_test(no_rows_are_a_heading_or_an_empty_list),
+        cmocka_unit_test(a_body_that_breaks_off_is_never_whole_and_gives_no_valid_json),
+        cmocka_unit_test(a_time_column_is_not_compared_with_another_format),
+    };
+
+    return cmocka_run_group_tests_name("sql_output", tests, NULL, NULL);
+}
