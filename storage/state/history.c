@@ -230,12 +230,26 @@ static int put_stay(struct store *s, struct history_row stay)
     return r == 0 && instant_before(stay.from, stay.until) ? history_put(s, stay) : r;
 }
 
+/*
+ * Returns the cluster time of the last ACK of a stay, which was at the wall time @acked. If cluster
+ * time stood still then, it has no such moment, and its next one would read as a renewal at the
+ * return of quorum. So this takes the one before, for which the views show the stay's first ACK.
+ */
+static struct instant renewal_of(const struct wall *w, struct instant acked, struct instant now)
+{
+    const struct instant t = instant_min(wall_to_cluster(w, acked), now);
+
+    return instant_before(instant_add_ms(acked, WALL_LOST_MS), wall_of(w, t))
+               ? instant_add_ms(t, -1)
+               : t;
+}
+
 int apply_put_stay(const struct apply_context *a, struct result *result)
 {
     const struct put_stay_command *c = &a->c->put_stay;
     const struct lease_period t = {
         .started_at = instant_min(wall_to_cluster(&a->s->wall, c->from), a->now),
-        .renewed_at = instant_min(wall_to_cluster(&a->s->wall, c->renewed_at), a->now),
+        .renewed_at = renewal_of(&a->s->wall, c->renewed_at, a->now),
         .node = a->c->origin,
     };
     struct lease l;

@@ -357,6 +357,19 @@ TEST(a_loan_has_a_row_if_its_stored_lease_still_runs_only_in_cluster_time)
     expect_both("a 0-116 continued, a 116-124 continued, a 124- ");
 }
 
+TEST(the_return_of_quorum_is_no_renewal)
+{
+    static const char rows[] = "0 0-116 continued, 0 116-124 continued, 0 124- ";
+    static const char minutes[] = "(renewed_at_ms - started_at_ms) / 60000";
+
+    arrive();
+    pass(100);
+    lend_on("a", 16);
+    reunite();
+    assert_string_equal(rows_of("history", minutes), rows);
+    assert_string_equal(rows_of("history6", minutes), rows);
+}
+
 TEST(a_renewal_that_overtakes_a_stay_does_not_prolong_the_row_before_it)
 {
     arrive();
@@ -566,6 +579,7 @@ int main(void)
         CASE(a_renewal_that_overtakes_the_record_of_its_loan_has_the_port_of_that),
         CASE(a_renewal_that_overtakes_a_stay_does_not_prolong_the_row_before_it),
         CASE(a_loan_has_a_row_if_its_stored_lease_still_runs_only_in_cluster_time),
+        CASE(the_return_of_quorum_is_no_renewal),
         CASE(a_move_that_overtakes_a_stay_ends_it),
         CASE(a_return_to_the_stored_port_that_overtakes_a_stay_leaves_room_for_it),
         CASE(a_release_that_overtakes_a_stay_does_not_prolong_the_row_before_it),
