@@ -68,24 +68,17 @@ struct waits *waits_free(struct waits *waits)
     return NULL;
 }
 
-static void end(struct tended *t)
-{
-    struct exchanges *x = t->all;
-
-    if (t->is_probing) {
-        x->ops.cancel_probe(x->ops.data, &t->probe);
-    }
-    if (t->is_proposing) {
-        x->proposer.cancel(x->proposer.data, &t->proposal);
-    }
-    x->waits->n_busy -= t->is_probing || t->is_proposing;
-    *t = (struct tended){ .all = x };
-}
-
 void exchange_waits_withdraw(struct exchanges *x)
 {
     for (unsigned i = 0; x->waits != NULL && i < x->waits->n; i++) {
-        end(&x->waits->at[i]);
+        struct tended *t = &x->waits->at[i];
+
+        if (t->is_probing) {
+            x->ops.cancel_probe(x->ops.data, &t->probe);
+        }
+        if (t->is_proposing) {
+            x->proposer.cancel(x->proposer.data, &t->proposal);
+        }
     }
 }
 
@@ -305,9 +298,13 @@ static void on_probed(struct probe *p, const struct probe_result *found)
     const struct bytes mac = hardware_address(&found->hardware);
     const bool is_host_itself =
         mac.n > 0 && bytes_equal(mac, bytes_slice(t->finding.hardware, 1, SIZE_MAX));
+    struct wait wait;
 
     t->is_probing = false;
     t->all->waits->n_busy--;
+    if (!exchanges_wait_of(t->all, &t->finding, &wait)) {
+        return;
+    }
     if (found->is_in_use && (is_leased || !is_host_itself)) {
         t->answered_at = cluster_now(t);
         t->is_occupied = !is_leased;
@@ -324,11 +321,12 @@ static void on_probed(struct probe *p, const struct probe_result *found)
 static bool start_probe(struct tended *t, const struct row *r)
 {
     struct exchanges *x = t->all;
+    const struct ip relay = ip4_is_any(r->v4.relay) ? t->relay : ip_of4(r->v4.relay);
 
     t->probe = (struct probe){
         .address = t->finding.address,
-        .control = t->kind == PROBE_ICMP ? t->relay : IP_NONE,
-        .kind = t->kind,
+        .control = relay,
+        .kind = relay.n > 0 ? PROBE_ICMP : t->kind,
         .wait_ms = PROBE_MS,
         .every_ms = probe_interval_for_holder(PROBE_MS),
         .done = on_probed,
@@ -374,14 +372,14 @@ static void look(struct tended *t, struct instant now)
     t->look_at = instant_add_ms(now, LOOK_MS);
     if (!instant_before(now, t->until) || !exchanges_wait_of(x, &t->finding, &wait)) {
         findings_withdraw(x->findings, 0, &t->finding);
-        end(t);
+        *t = (struct tended){ .all = x };
         return;
     }
     if (!instant_before(now, t->report_at)) {
         report(t);
     }
-    if (t->is_probing || t->is_proposing || instant_before(now, t->probe_at) ||
-        x->waits->n_busy >= BUSY_MAX || store_level(x->store) < LEVEL_OF_HOST_REPLACED) {
+    if (instant_before(now, t->probe_at) || x->waits->n_busy >= BUSY_MAX ||
+        store_level(x->store) < LEVEL_OF_HOST_REPLACED) {
         return;
     }
 
@@ -404,7 +402,8 @@ void exchange_waits_tick(struct exchanges *x, struct instant now)
     for (unsigned i = 0; i < w->n && i < LOOKS_MAX; i++) {
         struct tended *t = &w->at[w->next++ % w->n];
 
-        if (t->at.length > 0 && !instant_before(now, t->look_at)) {
+        if (t->at.length > 0 && !t->is_probing && !t->is_proposing &&
+            !instant_before(now, t->look_at)) {
             look(t, now);
         }
     }

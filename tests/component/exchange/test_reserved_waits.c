@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "base/reader.h"
+#include "proto/dhcp6/option.h"
 #include "server/dhcp/exchange/waits.h"
 #include "server/dhcp/policy/monitor/findings.h"
 #include "server/dhcp/policy/stand_in.h"
@@ -223,7 +224,7 @@ TEST(a_confirm_fails_for_an_address_that_the_host_has_to_leave)
 
     assert_int_equal(ask6(MSG6(CONFIRM, 1, .na = "fd00:1::21")).status, STATUS6_SUCCESS);
     assert_int_equal(ask6(MSG6(CONFIRM, 4, .na = pooled.address)).status, STATUS6_SUCCESS);
-    reserve(HOST(MAC(01), 22) HOST(MAC(04), 24));
+    reserve(HOST(MAC(01), 22) HOST(MAC(02), 25) HOST(MAC(04), 24));
     assert_int_equal(ask6(MSG6(CONFIRM, 1, .na = "fd00:1::21")).status, STATUS6_NOT_ON_LINK);
     assert_int_equal(ask6(MSG6(CONFIRM, 2, .na = "fd00:1::22")).status, STATUS6_NOT_ON_LINK);
     assert_int_equal(ask6(MSG6(CONFIRM, 4, .na = pooled.address)).status, STATUS6_NOT_ON_LINK);
@@ -286,6 +287,41 @@ TEST(silence_on_a_link_that_went_down_ends_no_lease)
     assert_true(site6_is_bound(&node, "fd00:1::22"));
 }
 
+TEST(behind_a_relay_silence_counts_only_if_the_relay_answers)
+{
+    const struct ip4 relay = at(254);
+    struct client_message take = client_selecting(2, at(22), id1);
+
+    reserve(IN_ORDER);
+    take.giaddr = relay;
+    (void)client_send(&node, take);
+    one_node_commit(&node);
+    one_node_wait(&node, 60000);
+    (void)boot(1, "", NULL);
+    reserve(HOST(MAC(01), 22) HOST(MAC(02), 21));
+    assert_int_equal(boot(2, "", NULL).value, 0);
+    assert_int_equal(boot(1, "", NULL).value, 0);
+    node.filters_pings = true;
+    pass_time(NULL);
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+    node.filters_pings = false;
+    pass_time(NULL);
+    assert_int_equal(boot(1, "", NULL).value, at(22).value);
+}
+
+TEST(a_probe_ends_no_lease_if_the_reservation_has_returned_to_its_holder)
+{
+    start_and_rotate();
+    ask_in_vain();
+    one_node_wait(&node, 20000);
+    (void)site6_wait(&node, 250);
+    reserve(IN_ORDER);
+    one_node_probed(&node, NULL);
+    one_node_commit(&node);
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+    assert_true(site6_is_bound(&node, "fd00:1::22"));
+}
+
 TEST(the_released_address_waits_for_a_node_that_may_have_given_it_out)
 {
     start_and_rotate();
@@ -298,6 +334,16 @@ TEST(the_released_address_waits_for_a_node_that_may_have_given_it_out)
     (void)tend(FIRST_VOUCHES);
     assert_int_equal(boot(1, "", NULL).value, 0);
     assert_int_equal(cause_of(1, false), WAIT_NODE_MISSING);
+}
+
+TEST(an_ipv6_host_without_any_lease_is_told_to_ask_again_soon)
+{
+    start_and_rotate();
+
+    const struct last_reply6 nothing = ask6(MSG6(SOLICIT, 1, .na = "", .more = "000600020052"));
+    struct reader r = reader_of(message6_option(&nothing.message, OPTION6_SOL_MAX_RT));
+
+    assert_int_equal(reader_u32(&r), STAND_IN_S / 2);
 }
 
 /* ---- Other users of the address */
@@ -428,7 +474,10 @@ int main(void)
         CASE(a_holder_that_answers_a_probe_keeps_its_lease_until_it_asks_again, without_pools),
         CASE(a_silent_holder_that_has_not_asked_may_be_asleep, without_pools),
         CASE(silence_on_a_link_that_went_down_ends_no_lease, without_pools),
+        CASE(behind_a_relay_silence_counts_only_if_the_relay_answers, without_pools),
+        CASE(a_probe_ends_no_lease_if_the_reservation_has_returned_to_its_holder, without_pools),
         CASE(the_released_address_waits_for_a_node_that_may_have_given_it_out, without_pools),
+        CASE(an_ipv6_host_without_any_lease_is_told_to_ask_again_soon, without_pools),
         CASE(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone, with_pools),
         CASE(the_quarantine_of_a_reserved_address_ends_when_nobody_answers, with_pools),
         CASE(a_second_card_is_no_wait_and_takes_the_address_when_it_connects_alone, with_pools),

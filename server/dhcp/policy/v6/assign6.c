@@ -177,16 +177,17 @@ struct seconds assign6_valid(struct assignment6 *g, const struct verdict6 *v, st
 
 bool assign6_must_move(const struct assignment6 *g, struct prefix6 p)
 {
-    const struct reservation *r = network6_reservation_of(g->f->context.map, p);
+    const struct reservation *own = g->f->requester->reservation;
     struct prefix6 awaited;
 
-    if (r != NULL || g->f->requester->reservation == NULL) {
-        return r != NULL && r != g->f->requester->reservation;
+    if (own == NULL) {
+        return false;
     }
 
+    const struct reservation *r = network6_reservation_of(g->f->context.map, p);
     const struct subnet6 *subnet = network6_locate(g->f->context.map, p).subnet;
 
-    return subnet != NULL && awaits(g, subnet, &awaited);
+    return r != NULL ? r != own : subnet != NULL && awaits(g, subnet, &awaited);
 }
 
 /* ---- Assigning */
