@@ -1,5 +1,6 @@
 #include "server/dhcp/exchange/head.h"
 #include "server/dhcp/policy/stand_in.h"
+#include "server/dhcp/policy/v6/handover6.h"
 #include "storage/lease/limit.h"
 #include "storage/store6.h"
 
@@ -7,15 +8,19 @@
  * Looks for signs that a client has left an address whose lease is still running.
  *
  * A lease normally ends when its client gets another address in the same network. It does not if
- * the client gets none, or gets one in another network or by another interface, or in the reply to
- * a DHCPv6 renewal. Hosts that trade their reserved addresses would then wait for each other until
- * their leases end. A sign alone ends no lease: the address must also answer no probe (waits.c).
+ * the client gets none, or gets one by another interface, or in the reply to a DHCPv6 renewal.
+ * Hosts that trade their reserved addresses would then wait for each other until their leases end.
+ *
+ * A sign alone ends no lease: the address must also answer no probe (waits.c). What a host does in
+ * another network is no sign, because its VLAN interfaces share one MAC address. What it does by
+ * another interface counts only on the link, where it cannot ignore the probe.
  */
 
 /* The holder of an address, in either family. */
 struct holder {
     struct bytes key, mac;
-    bool is_ipv6;
+    bool is_ipv6, is_on_link;
+    const struct network *network;
     struct instant renewed_at;
     const struct reservation *reservation; /* its own, which has another address; or NULL */
 };
@@ -29,21 +34,27 @@ static struct bytes listed_mac(const struct reservation *r, unsigned i)
 /* Returns whether the holder's reservation has @mac as another interface of that host. */
 static bool is_other_interface(const struct holder *h, struct bytes mac)
 {
-    for (unsigned i = 0; h->reservation != NULL && i <= h->reservation->n_other_macs; i++) {
-        if (h->reservation->n_other_macs > 0 && bytes_equal(listed_mac(h->reservation, i), mac)) {
+    const struct reservation *r = h->reservation;
+
+    for (unsigned i = 0; h->is_on_link && r != NULL && i <= r->n_other_macs; i++) {
+        if (r->n_other_macs > 0 && bytes_equal(listed_mac(r, i), mac)) {
             return !bytes_equal(h->mac, mac);
         }
     }
     return false;
 }
 
-static bool says_no_address(const struct finding *f)
+/* In IPv6, a pool that has nothing may be one of prefixes, which says little about an address. */
+static bool says_no_address(const struct holder *h, const struct finding *f)
 {
     const struct reason_spec *spec = reason_named(f->reason);
     const enum reason reason = spec == NULL ? REASON_NONE : (enum reason)(spec - reason_spec(0));
 
-    return reason_is_lack(reason) || reason == REASON_NO_AUTO_CONFIG || reason == REASON_NO_POOL ||
-           reason == REASON_LEASED_TO_OTHER;
+    if (!h->is_ipv6) {
+        return reason_is_lack(reason) || reason == REASON_NO_AUTO_CONFIG;
+    }
+    return reason == REASON_RESERVED_NOT_FREE || reason == REASON_LEASED_TO_OTHER ||
+           (h->is_on_link && reason_is_lack(reason));
 }
 
 /* Returns when the holder last asked for an address in vain. Another interface can go on asking
@@ -62,25 +73,22 @@ static struct instant last_refusal(const struct exchanges *x, const struct holde
             bytes_equal(f.finding.client_key, h->key) && bytes_equal(mac, h->mac);
 
         if (f.finding.is_ipv6 == h->is_ipv6 && (is_holder || is_other_interface(h, mac)) &&
-            says_no_address(&f.finding)) {
+            bytes_equal(f.finding.network, h->network->name) && says_no_address(h, &f.finding)) {
             last = instant_max(last, instant_add_ms(is_holder ? f.at : f.since, to_cluster_ms));
         }
     }
     return instant_before(h->renewed_at, last) ? last : (struct instant){ 0 };
 }
 
-/* Returns what the lease @t of the same host is worth as a sign. One of another interface counts
- * only if it shows that the host was told of its present reservation. */
-static struct instant sign_of(
-    const struct holder *h, const struct lease_period *t, bool is_same_interface, bool is_reserved)
+/* Returns when the host got the lease @t by another interface, if that shows that it was told of
+ * its present reservation; else 0. */
+static struct instant sign_of_other(
+    const struct holder *h, const struct lease_period *t, bool is_reserved)
 {
-    if (t->state != LEASE_BOUND || !instant_before(h->renewed_at, t->started_at)) {
-        return (struct instant){ 0 };
-    }
-    if (is_same_interface) {
-        return t->renewed_at;
-    }
-    return is_reserved || stand_in_is_like(t) ? t->started_at : (struct instant){ 0 };
+    return t->state == LEASE_BOUND && instant_before(h->renewed_at, t->started_at) &&
+                   (is_reserved || stand_in_is_like(t))
+               ? t->started_at
+               : (struct instant){ 0 };
 }
 
 struct instant exchange_departure4(const struct exchanges *x, const struct lease *row)
@@ -89,23 +97,28 @@ struct instant exchange_departure4(const struct exchanges *x, const struct lease
     const unsigned level = store_level(x->store);
     const struct client_identity client =
         client_identity_of(row->client_key, row->hw_type, row->hw_address, row->agent_info, level);
-    const struct subnet *subnet = network_map_subnet_of(map, row->address, NULL);
-    const struct reservation *r = network_map_reservation_of_client(map, subnet, &client);
-    const struct holder h = { row->client_key, row->hw_address, false, row->renewed_at, r };
-    const unsigned n_macs = r == NULL || r->n_other_macs == 0 ? 1 : 1u + r->n_other_macs;
-    struct instant last = last_refusal(x, &h);
+    struct holder h = { .key = row->client_key,
+                        .mac = row->hw_address,
+                        .is_on_link = ip4_is_any(row->relay),
+                        .renewed_at = row->renewed_at };
+    const struct subnet *subnet = network_map_subnet_of(map, row->address, &h.network);
     struct lease other;
 
-    for (unsigned i = 0; i < n_macs; i++) {
-        const struct bytes mac = n_macs == 1 ? h.mac : listed_mac(r, i);
+    h.reservation = network_map_reservation_of_client(map, subnet, &client);
+
+    struct instant last = last_refusal(x, &h);
+
+    for (unsigned i = 0; h.reservation != NULL && i <= h.reservation->n_other_macs; i++) {
+        const struct bytes mac = listed_mac(h.reservation, i);
         const struct lease_client interface = lease_client_of(h.key, row->hw_type, mac, level);
-        const bool is_same = bytes_equal(mac, h.mac);
+        const struct network *there = NULL;
 
-        if (limit_last_of_mac(store_leases(x->store), &interface, &other) &&
-            (!is_same || bytes_equal(other.client_key, h.key))) {
-            const bool is_reserved = network_map_reservation_of_address(map, other.address) != NULL;
+        if (is_other_interface(&h, mac) &&
+            limit_last_of_mac(store_leases(x->store), &interface, &other) &&
+            network_map_subnet_of(map, other.address, &there) != NULL && there == h.network) {
+            const bool is_reserved = ip4_equal(other.address, h.reservation->address);
 
-            last = instant_max(last, sign_of(&h, &other.period, is_same, is_reserved));
+            last = instant_max(last, sign_of_other(&h, &other.period, is_reserved));
         }
     }
     return last;
@@ -115,27 +128,32 @@ struct instant exchange_departure6(const struct exchanges *x, const struct lease
 {
     const struct network_map *map = store_map(x->store);
     const struct location6 here = network6_locate(map, row->prefix);
-    const struct holder h = { row->client.duid,
-                              row->client.hw_address,
-                              true,
-                              row->renewed_at,
-                              rules6_reservation_of(map, here.network, &row->client) };
+    const struct holder h = {
+        .key = row->client.duid,
+        .mac = row->client.hw_address,
+        .is_ipv6 = true,
+        .is_on_link = handover6_probe_of_address(row).kind == PROBE_ND,
+        .network = here.network,
+        .renewed_at = row->renewed_at,
+        .reservation = rules6_reservation_of(map, here.network, &row->client),
+    };
     struct instant last = last_refusal(x, &h);
     uint64_t cursor = 0;
     struct lease6 other;
 
     /* Under another `on-move`, a client goes on using its old lease beside the new one. */
-    while (here.network->ipv6.on_move == ON_MOVE_NAK &&
+    while (here.subnet != NULL && here.network->ipv6.on_move == ON_MOVE_NAK &&
            lease6_table_next_of_duid(store6_leases(x->store), h.key, &cursor, &other)) {
-        const struct location6 there = network6_locate(map, other.prefix);
-        const bool is_same = other.iaid == row->iaid && bytes_equal(other.client.hw_address, h.mac);
-
-        if (there.subnet != NULL &&
-            (there.subnet == here.subnet || there.network != here.network) &&
-            (is_same || is_other_interface(&h, other.client.hw_address))) {
+        if (other.state != LEASE_BOUND || !instant_before(h.renewed_at, other.started_at) ||
+            network6_locate(map, other.prefix).subnet != here.subnet) {
+            continue;
+        }
+        if (other.iaid == row->iaid && bytes_equal(other.client.hw_address, h.mac)) {
+            last = instant_max(last, other.renewed_at);
+        } else if (is_other_interface(&h, other.client.hw_address)) {
             const bool is_reserved = network6_reservation_of(map, other.prefix) != NULL;
 
-            last = instant_max(last, sign_of(&h, &other.period, is_same, is_reserved));
+            last = instant_max(last, sign_of_other(&h, &other.period, is_reserved));
         }
     }
     return last;

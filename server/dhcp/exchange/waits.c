@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "server/dhcp/exchange/head.h"
+#include "server/dhcp/exchange/holds.h"
 #include "server/dhcp/policy/v6/handover6.h"
 #include "storage/lease/hand_over.h"
 #include "storage/lease/hold.h"
@@ -184,9 +185,19 @@ static bool is_quarantined(const struct tended *t, const struct row *r)
     return r->period.state == LEASE_DECLINED && lease_period_is_held(&r->period, cluster_now(t));
 }
 
+/* Only a marked hold outlasts its release until every node has said that it did not renew it. */
+static bool may_be_renewed_elsewhere(const struct tended *t, const struct row *r)
+{
+    struct serving_view view;
+
+    exchange_network_serving(t->all, t->finding.is_ipv6, t->finding.network, &view);
+    return !view.has_majority ||
+           (!lease_period_is_marked(&r->period) && exchanges_hold_waits(t->all, &view, &r->period));
+}
+
 static bool has_holder_left(const struct tended *t, const struct row *r)
 {
-    if (!lease_period_is_running(&r->period, cluster_now(t))) {
+    if (!lease_period_is_running(&r->period, cluster_now(t)) || may_be_renewed_elsewhere(t, r)) {
         return false;
     }
 
@@ -274,7 +285,8 @@ static void tell_packet_path(const struct tended *t, const struct row *r, enum p
 /* A host that drops pings has to have answered one before, or its silence is no news. */
 static void on_silence(struct tended *t, const struct row *r)
 {
-    const bool is_news = t->is_occupied || t->probe.kind == PROBE_ARP || t->probe.kind == PROBE_ND;
+    const bool is_on_link = t->probe.kind == PROBE_ARP || t->probe.kind == PROBE_ND;
+    const bool is_news = t->is_occupied || is_on_link;
 
     t->is_occupied = false;
     t->finding.name.n = 0;
@@ -285,7 +297,7 @@ static void on_silence(struct tended *t, const struct row *r)
     }
     if (is_quarantined(t, r) && is_news) {
         end_quarantine(t, r);
-    } else if (has_holder_left(t, r)) {
+    } else if ((is_on_link || t->probe.control.n > 0) && has_holder_left(t, r)) {
         release(t, r);
     }
 }

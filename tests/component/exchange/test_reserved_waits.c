@@ -309,6 +309,36 @@ TEST(behind_a_relay_silence_counts_only_if_the_relay_answers)
     assert_int_equal(boot(1, "", NULL).value, at(22).value);
 }
 
+TEST(without_marks_the_lease_stays_while_a_server_is_missing)
+{
+    site.more = "  without-quorum: renew\n";
+    start_and_rotate();
+    ask_in_vain();
+    node.view.nodes[1].is_serving = false;
+    pass_time(NULL);
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+    assert_true(site6_is_bound(&node, "fd00:1::22"));
+    node.view.n = 1;
+    pass_time(NULL);
+    assert_int_equal(boot(1, "", NULL).value, at(22).value);
+}
+
+TEST(a_refusal_in_another_network_is_no_sign_that_the_holder_has_left)
+{
+    static const uint8_t mac[] = { 1, 2, 0, 0, 0, 0, 2 };
+    const struct finding refusal = { .kind = FINDING_REFUSED,
+                                     .network = bytes_of_text("vlan"),
+                                     .client_key = bytes_of(mac, sizeof mac),
+                                     .hardware = bytes_of(mac, sizeof mac),
+                                     .reason = bytes_of_text("NOT_ADMITTED") };
+
+    start_and_rotate();
+    findings_note(exchanges_findings(node.exchanges), &refusal, node.monotonic);
+    assert_int_equal(boot(1, "", NULL).value, 0);
+    pass_time(NULL);
+    assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
+}
+
 TEST(a_probe_ends_no_lease_if_the_reservation_has_returned_to_its_holder)
 {
     start_and_rotate();
@@ -475,6 +505,8 @@ int main(void)
         CASE(a_silent_holder_that_has_not_asked_may_be_asleep, without_pools),
         CASE(silence_on_a_link_that_went_down_ends_no_lease, without_pools),
         CASE(behind_a_relay_silence_counts_only_if_the_relay_answers, without_pools),
+        CASE(without_marks_the_lease_stays_while_a_server_is_missing, without_pools),
+        CASE(a_refusal_in_another_network_is_no_sign_that_the_holder_has_left, without_pools),
         CASE(a_probe_ends_no_lease_if_the_reservation_has_returned_to_its_holder, without_pools),
         CASE(the_released_address_waits_for_a_node_that_may_have_given_it_out, without_pools),
         CASE(an_ipv6_host_without_any_lease_is_told_to_ask_again_soon, without_pools),

@@ -53,7 +53,8 @@ void stand_in4_apply(
         return;
     }
     grant->awaited = reserved;
-    if (gives && f->request->kind != REQUEST_BOOTP) { /* which never renews */
+    /* A BOOTP client never renews, and a lease that is running out keeps its promise. */
+    if (gives && f->request->kind != REQUEST_BOOTP && decision->verdict != VERDICT_REPEAT_ACK) {
         const struct lease_times times = times_with_classes(
             scope_subnet_of(f->scope, f->map, grant->address),
             grant->address,

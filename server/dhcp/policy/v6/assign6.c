@@ -179,6 +179,7 @@ bool assign6_must_move(const struct assignment6 *g, struct prefix6 p)
 {
     const struct reservation *own = g->f->requester->reservation;
     struct prefix6 awaited;
+    struct lease6 row;
 
     if (own == NULL) {
         return false;
@@ -187,7 +188,12 @@ bool assign6_must_move(const struct assignment6 *g, struct prefix6 p)
     const struct reservation *r = network6_reservation_of(g->f->context.map, p);
     const struct subnet6 *subnet = network6_locate(g->f->context.map, p).subnet;
 
-    return r != NULL ? r != own : subnet != NULL && awaits(g, subnet, &awaited);
+    if (r != NULL) {
+        return r != own;
+    }
+    /* A stand-in is renewed soon enough. */
+    return subnet != NULL && awaits(g, subnet, &awaited) &&
+           !(assign6_find_own(g, p, &row) && stand_in_is_like(&row.period));
 }
 
 /* ---- Assigning */

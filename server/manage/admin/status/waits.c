@@ -39,8 +39,8 @@ static const struct {
                       "it is still held for its last client",                    "",
                       "wait for the hold to end"                             },
     [WAIT_FREE] = { "free",
-                      "it is free now, but the host has not asked again",        "",
-                      "wait for the host to ask, or restart it"              },
+                      "it is free now, but the host has not moved yet",          "",
+                      "restart the host if it does not move within minutes"  },
 };
 
 /* A report with its description. */
