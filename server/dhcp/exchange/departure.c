@@ -144,7 +144,7 @@ struct instant exchange_departure6(const struct exchanges *x, const struct lease
     /* Under another `on-move`, a client goes on using its old lease beside the new one. */
     while (here.subnet != NULL && here.network->ipv6.on_move == ON_MOVE_NAK &&
            lease6_table_next_of_duid(store6_leases(x->store), h.key, &cursor, &other)) {
-        if (other.state != LEASE_BOUND || !instant_before(h.renewed_at, other.started_at) ||
+        if (other.state != LEASE_BOUND || !instant_before(h.renewed_at, other.renewed_at) ||
             network6_locate(map, other.prefix).subnet != here.subnet) {
             continue;
         }

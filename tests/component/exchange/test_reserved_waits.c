@@ -192,6 +192,21 @@ TEST(in_ipv6_the_holder_leaves_by_a_renewal)
     assert_int_equal(cause_of(1, true), OVER);
 }
 
+TEST(it_also_leaves_by_returning_to_a_lease_that_it_still_has)
+{
+    reserve(IN_ORDER);
+    (void)boot6(1);
+    reserve(HOST(MAC(01), 24));
+    assert_string_equal(ask6(MSG6(RENEW, 1, .na = "fd00:1::21")).address, "fd00:1::24");
+    reserve(HOST(MAC(01), 21) HOST(MAC(02), 24));
+    assert_string_equal(ask6(MSG6(RENEW, 1, .na = "fd00:1::24")).address, "fd00:1::21");
+
+    const struct last_reply6 stand_in = boot6(2);
+
+    pass_time(NULL);
+    assert_string_equal(ask6(MSG6(RENEW, 2, .na = stand_in.address)).address, "fd00:1::24");
+}
+
 TEST(a_client_that_no_renewal_would_move_gets_a_whole_lease)
 {
     site.more = "  on-move: keep\n";
@@ -497,6 +512,7 @@ int main(void)
 #define CASE(name, site) cmocka_unit_test_setup_teardown(name, site, exchange_case_teardown)
         CASE(a_stand_in_lasts_minutes_and_its_renewal_moves_the_host, with_pools),
         CASE(in_ipv6_the_holder_leaves_by_a_renewal, with_pools),
+        CASE(it_also_leaves_by_returning_to_a_lease_that_it_still_has, with_pools),
         CASE(a_client_that_no_renewal_would_move_gets_a_whole_lease, with_pools),
         CASE(without_quorum_a_stand_in_is_as_short, with_pools),
         CASE(a_confirm_fails_for_an_address_that_the_host_has_to_leave, with_pools),
