@@ -704,6 +704,7 @@ int app_serve(const char *config_path)
         (unsigned long long)store_applied_index(a.store),
         (unsigned long long)a.settings_version,
         node_text(a.file->value.socket));
+    app_trim_worker_stacks(&a);
     notify_ready();
     priority_set_loop();
     (void)uv_run(&a.loop, UV_RUN_DEFAULT);

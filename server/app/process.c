@@ -21,7 +21,6 @@
 enum {
     LARGE_BLOCK = 1024 * 1024, /* blocks of this size are returned to the system when freed */
     FILES = 8192,              /* as in the systemd unit: link sockets and connections */
-    THREAD_STACK = 1024 * 1024,
     LARGE_PAGES_HOST_MIN = 1024 * 1024 * 1024, /* a smaller host cannot spare half-used ones */
 };
 
@@ -50,7 +49,7 @@ static void limit_stacks(void)
     pthread_attr_t attributes;
 
     if (pthread_attr_init(&attributes) == 0) {
-        (void)pthread_attr_setstacksize(&attributes, THREAD_STACK);
+        (void)pthread_attr_setstacksize(&attributes, PROCESS_THREAD_STACK);
         (void)pthread_setattr_default_np(&attributes);
         (void)pthread_attr_destroy(&attributes);
     }

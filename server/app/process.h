@@ -21,4 +21,6 @@ void process_set_arguments(char **argv);
  */
 void process_restart(const char *variable) __attribute__((__noreturn__));
 
+enum { PROCESS_THREAD_STACK = 1024 * 1024 }; /* bytes, for each thread but the first */
+
 #endif

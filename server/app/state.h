@@ -193,7 +193,14 @@ void app_restart(struct app *a);
 /* Starts rogue server detection. Returns NULL, or why it has failed. */
 const char *app_watch_servers(struct app *a);
 
-/* cannot_serve.c: logs the next step for a->trouble. Returns only if the process is to exit. */
+/* worker_stacks.c: call it once, after libuv's workers have started. */
+void app_trim_worker_stacks(struct app *a);
+
+/* cannot_serve.c: sets a->may_wait, before the start has changed a file. A first start and a second
+ * process end with their error, because whoever has started them is waiting for it. */
+void app_note_start(struct app *a);
+
+/* Logs the next step after a start has failed. Returns only if the process is to exit. */
 void app_cannot_serve(struct app *a);
 void app_fatal(void *data, const char *reason) __attribute__((__noreturn__)); /* host_ops.fatal */
 
