@@ -9,7 +9,7 @@ import subprocess
 import pytest
 import stored
 from api_socket import call
-from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, ROOT, network, no_crash, offline_ca_lab
 from first_start import PASSPHRASE, PASSWORD
 from https import ask, offer
 from identity_providers import OwnProvider, set_provider
@@ -75,7 +75,7 @@ def test_a_daily_backup_brings_every_secret_back_with_its_passphrase_and_none_wi
         assert wait_for(lambda: ADVICE in node.ctl("status"))
         node.ctl("status", "--check")
         assert "10 characters" in snapshot("passphrase", "set", "--socket", node.socket, typed="short\n", status=1)
-        snapshot("passphrase", "set", "--socket", node.socket, typed=f"{PASSPHRASE}\n")
+        snapshot("passphrase", "set", "--socket", node.socket, typed=f"\u00a0{PASSPHRASE}  \n")  # as it was pasted
         assert ADVICE not in node.ctl("status")
         node.stop()
         node.start()
@@ -178,3 +178,35 @@ def test_the_check_needs_less_memory_than_the_rows_take():
         node.start()
         subprocess.run(["prlimit", f"--data={24 << 20}", LEASEHOLD, "snapshot", "inspect", daily_backup(f"{node.folder}/data")],
                        check=True)
+
+
+def test_a_passphrase_is_set_under_the_smallest_ulimit():
+    with offline_ca_lab(nodes=1) as lab:
+        node = lab.nodes[1]
+        limited = pathlib.Path(lab.folder, "limited")
+        limited.write_text(f'#!/bin/sh\nexec prlimit --stack={8 << 20} --data={128 << 20} {LEASEHOLD} "$@"\n')
+        limited.chmod(0o755)
+        node.program = str(limited)
+        lab.start(network())
+        snapshot("passphrase", "set", "--socket", node.socket, typed=f"{PASSPHRASE}\n")
+        assert "encrypted with your passphrase" in snapshot("inspect", daily_backup(f"{node.folder}/data"))
+
+
+def test_a_purge_leaves_the_daily_backups():
+    """On empty file systems of its own."""
+    script = """postrm=$(cat "$1")
+        for folder in /var /run /etc; do mount -t tmpfs none $folder; done
+        mkdir -p /var/lib/leasehold/backups
+        touch /var/lib/leasehold/leases.db /var/lib/leasehold/backups/backup /var/lib/leasehold/backups/daily.snapshot
+        sh -c "$postrm" postrm purge
+        find /var -type f"""
+    left = subprocess.check_output(["unshare", "--mount", "sh", "-ec", script, "-", f"{ROOT}/deploy/debian/postrm"], text=True)
+    assert left == "/var/backups/leasehold/daily.snapshot\n"
+
+
+@pytest.mark.parametrize("name, typed", [("space_after", "five grey herons at dawn"),
+                                         ("spaces_before", "  five grey herons at dawn")])
+def test_a_backup_opens_whose_passphrase_had_blanks_when_they_counted(name, typed):
+    """Version 0.7.0 has made these."""
+    said = snapshot("inspect", f"{ROOT}/tests/samples/{name}.snapshot", "--passphrase-file", "-", typed=f"{typed}\n")
+    assert "the backup brings back" in said

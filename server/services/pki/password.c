@@ -7,6 +7,7 @@
 #include <sys/random.h>
 
 #include "base/err.h"
+#include "base/pasted.h"
 #include "base/utf8.h"
 #include "proto/command.h"
 #include "storage/store_backup.h"
@@ -106,13 +107,16 @@ int password_verify(const char *hash, const char *password)
 
 const char *password_check_passphrase(const char *passphrase)
 {
-    return password_check("", passphrase) == NULL
+    char words[PASSWORD_BYTES_MAX + 1];
+
+    return pasted_copy(bytes_of_text(passphrase), words, sizeof words) &&
+                   password_check("", words) == NULL
                ? NULL
                : "a passphrase is one line of at least 10 characters and at most 256 bytes, and no "
                  "token; five random words make a good one";
 }
 
-bool password_derive_key(const char *passphrase, struct backup_key *key)
+bool password_derive_key(struct bytes passphrase, struct backup_key *key)
 {
     (void)pthread_mutex_lock(&turn);
 
@@ -120,8 +124,8 @@ bool password_derive_key(const char *passphrase, struct backup_key *key)
         KEY_PASSES,
         KEY_MEMORY_KIB,
         KEY_LANES,
-        passphrase,
-        strlen(passphrase),
+        passphrase.at,
+        passphrase.n,
         key->salt,
         sizeof key->salt,
         key->key,

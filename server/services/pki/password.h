@@ -3,6 +3,8 @@
 
 #include <stdbool.h>
 
+#include "base/bytes.h"
+
 struct backup_key;
 
 /*
@@ -35,6 +37,6 @@ int password_verify(const char *hash, const char *password);
 const char *password_check_passphrase(const char *passphrase);
 
 /* Derives @key from its salt and @passphrase. Returns false when out of memory. */
-bool password_derive_key(const char *passphrase, struct backup_key *key);
+bool password_derive_key(struct bytes passphrase, struct backup_key *key);
 
 #endif

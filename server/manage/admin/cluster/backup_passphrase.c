@@ -1,6 +1,7 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "base/pasted.h"
 #include "proto/level.h"
 #include "server/manage/admin/common/feature_level.h"
 #include "server/manage/admin/common/secret_call.h"
@@ -9,7 +10,8 @@
 #include "storage/store_backup.h"
 
 /* /v1/snapshot/passphrase. The cluster keeps only the key that is derived from it, so that every
- * node can seal its backups unattended. */
+ * node can seal its backups unattended. Blanks around the passphrase do not count, because nobody
+ * sees them or writes them down. */
 
 /* An older node would store the key, and go on making backups without secrets. */
 static bool prepare_set(struct call *call, const struct admin_sources *sources)
@@ -51,7 +53,7 @@ void api_set_backup_passphrase(const struct http_request *request, struct http_a
         return;
     }
     if (getrandom(key.salt, sizeof key.salt, 0) == (ssize_t)sizeof key.salt &&
-        password_derive_key(passphrase, &key)) {
+        password_derive_key(pasted_trim(bytes_of_text(passphrase)), &key)) {
         call = new_change(bytes_of(&key, sizeof key));
     }
     explicit_bzero(&key, sizeof key);

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/err.h"
+#include "base/pasted.h"
 #include "base/printable.h"
 #include "server/config/token_file.h"
 #include "server/manage/ctl/api/change.h"
@@ -63,22 +64,41 @@ static bool is_sealed(const struct ctl_snapshot *s)
     return store_backup_is_sealed(bytes_of(s->image, s->n), &unused);
 }
 
+/* Before 0.8.0 the blanks around a passphrase counted. So it is also tried as it was typed, and
+ * with the space that a phone adds to the last word. Returns what store_backup_unseal() does. */
+static int try_spellings(struct bytes image, const char *typed, uint8_t **ret_image, size_t *ret_n)
+{
+    const struct bytes words = pasted_trim(bytes_of_text(typed));
+    char spaced[PASSWORD_BYTES_MAX + 1];
+    struct backup_key key;
+    int r = STORE_WRONG_KEY;
+
+    (void)snprintf(spaced, sizeof spaced, "%.*s ", (int)words.n, (const char *)words.at);
+    (void)store_backup_is_sealed(image, &key);
+
+    const struct bytes spellings[] = { words, bytes_of_text(spaced), bytes_of_text(typed) };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(spellings) && r == STORE_WRONG_KEY; i++) {
+        r = password_derive_key(spellings[i], &key)
+                ? store_backup_unseal(image, &key, ret_image, ret_n)
+                : ERR_NOMEM;
+    }
+    explicit_bzero(&key, sizeof key);
+    explicit_bzero(spaced, sizeof spaced);
+    return r;
+}
+
 int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase)
 {
-    const struct bytes image = bytes_of(s->image, s->n);
-    struct backup_key key;
     uint8_t *whole = NULL;
     size_t n = 0;
 
-    if (passphrase == NULL || !store_backup_is_sealed(image, &key)) {
+    if (passphrase == NULL || !is_sealed(s)) {
         return CTL_DONE;
     }
 
-    const int r = password_derive_key(passphrase, &key)
-                      ? store_backup_unseal(image, &key, &whole, &n)
-                      : ERR_NOMEM;
+    const int r = try_spellings(bytes_of(s->image, s->n), passphrase, &whole, &n);
 
-    explicit_bzero(&key, sizeof key);
     if (r == STORE_WRONG_KEY) {
         return ctl_fail(
             CTL_REFUSED,
