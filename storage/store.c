@@ -294,6 +294,19 @@ struct instant store_settings_since(const struct store *s)
     return s->setting.applied_at;
 }
 
+char *store_settings_source(struct store *s)
+{
+    if (db_step(s->db, STATEMENT_SETTING_SELECT) != DB_ROW) {
+        return NULL;
+    }
+
+    const struct bytes source = settings_store_read(s->db).source;
+    char *text = source.n == 0 ? NULL : strndup((const char *)source.at, source.n);
+
+    db_reset(s->db, STATEMENT_SETTING_SELECT);
+    return text;
+}
+
 const struct network_map *store_map(const struct store *s)
 {
     return s->map;

@@ -76,6 +76,10 @@ def invite_on_terminal(machine, answer):
 
 def test_the_command_replaces_one_node_and_then_the_other(office):
     first, second = pair(office)
+    first.sh(r"leasehold settings show | sed -E 's/^( *)- name: .*/&\n\1  delay-threshold: [{node: 2, value: 1s}] # backup/' >new.yaml;"
+             "leasehold settings apply new.yaml")
+    settings = first.sh("leasehold settings show")
+    assert "{node: 2, value: 1s}" in settings
     guest = loan_after_death(office, second, first)
     for options, exit_code, words in (
         ("--replace 2", NO_QUORUM, "--yes confirms that node 2 is off for good"),
@@ -96,6 +100,7 @@ def test_the_command_replaces_one_node_and_then_the_other(office):
     assert recoveries(first) == 1
     assert_ready({1: first, 3: third})
     assert_listed(third, guest)
+    assert wait_for(lambda: third.sh("leasehold settings show") == settings.replace("{node: 2,", "{node: 3,"))
 
     second.sh(f"test -e {LOANS}; {START}")
     assert wait_for(lambda: "it was removed from its cluster" in second.log()), second.log()[-3000:]
@@ -155,7 +160,7 @@ def test_the_button_goes_on_after_the_sign_in(office):
         browser.until(lambda: browser.text_of("#join-line") != line)
         third = host(office, 3)
         third.sh(browser.text_of("#join-line"))
-        browser.sees("Node 3 has joined.", "Wipe the disk of node 2", "enter the new node's number")
+        browser.sees("Node 3 has joined.", "Wipe the disk of node 2")
         assert not browser.complaints()
     assert recoveries(first) == 1
     assert_ready({1: first, 3: third})

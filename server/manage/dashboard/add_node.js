@@ -91,10 +91,8 @@ export function addNode(role, replaced) {
     const wipe = h("p", {},
       h("b", {}, `Wipe the disk of node ${replaced} before it is ever switched on again.`),
       " A replaced server could give out addresses that are in use.");
-    const delay = h("p", {}, `If node ${replaced} has a `, h("code", {}, "delay-threshold"),
-      " in the settings, enter the new node's number there.");
     explain(replaced ? `Replace node ${replaced} by a new ${kind}` : `Add a ${kind}`,
-      offer, ...replaced ? [wipe, delay] : [], progress);
+      offer, ...replaced ? [wipe] : [], progress);
     at("ask").addEventListener("close", () => line.remove(), { once: true });
     setTimeout(() => follow(token.name, progress, offer), POLL_MS);
   });

@@ -25,7 +25,7 @@ struct joining {
     struct roster_key own;
     struct roster roster; /* in force on this node; ahead of its log while that catches up */
     struct proposal proposal;
-    unsigned n_waits;
+    unsigned n_waits, n_hand_overs;
     struct log_limit refusals;
     uint64_t n_refused;
 };
@@ -62,6 +62,10 @@ struct x509_st;
 char *joining_answer(
     void *data, const struct x509_st *guest, const char *from, struct bytes request);
 void joining_waits(void *data, uint32_t node);
+
+/* successor.c: gives the node of @r the `delay-threshold` of the one that it replaces. Call it
+ * until it returns true. */
+bool joining_hand_over(struct joining *j, const struct join_record *r);
 
 /* upkeep.c: follows the log's roster, and keeps that in step with the members. Returns whether
  * j->roster has changed. */

@@ -23,8 +23,10 @@ static void settle(struct joining *j, struct join_record *r)
 
     if (peer.role == MEMBER_VOTER || role == STORE_STANDBY ||
         lineage_node(store_lineage(j->store), node) != NULL) {
-        r->is_done = true;
-        joining_store(j, r, NULL);
+        if (joining_hand_over(j, r)) {
+            r->is_done = true;
+            joining_store(j, r, NULL);
+        }
     } else if (role == STORE_REMOVED && !r->is_withdrawn) {
         r->is_withdrawn = true;
         joining_store(j, r, NULL);

@@ -50,8 +50,7 @@ int ctl_node_invite(const struct ctl_line *line)
             (void)fprintf(
                 stderr,
                 "Wipe the disk of node %lld before it is ever switched on again.\n"
-                "A replaced server could give out addresses that are in use.\n"
-                "If it has a delay-threshold in the settings, enter the new node's number there.\n",
+                "A replaced server could give out addresses that are in use.\n",
                 member_number(answer.body, "replaces"));
         }
         (void)fprintf(
