@@ -20,6 +20,7 @@
 #include "replication/stopped_file.h"
 #include "storage/state/recluster.h"
 #include "storage/store_backup.h"
+#include "storage/store_holds.h"
 
 static const char scratch_name[] = "recovery.db";
 
@@ -190,6 +191,25 @@ static int lock(const struct offline_node *node, struct identity *id)
     return r > 0 ? refuse(node, identity_outcome_text(r)) : r;
 }
 
+/* Returns whether the stopped node may have given out spare addresses that its log lacks. */
+static bool has_lent_spares(
+    const struct offline_node *node, const struct store *s, uint64_t incarnation)
+{
+    const struct stopped_run stopped = stopped_file_read(node->dir, incarnation);
+    uint8_t *buffer = NULL;
+    const struct loans_file loans = loans_file_read(node->dir, incarnation, &buffer);
+
+    free(buffer);
+    return loans.loans.n > 0 || loans.is_damaged ||
+           (stopped.has_lent_spare && stopped.id == store_run(s, node->node).id);
+}
+
+static int build_lender_backup(struct store_pin *pin, uint8_t **ret_image, size_t *ret_n)
+{
+    store_pin_note_lent_spares(pin, true);
+    return store_pin_build_backup(pin, ret_image, ret_n);
+}
+
 int offline_save(const struct offline_node *node, uint8_t **ret_image, size_t *ret_n)
 {
     struct identity id = { .lock = -1 };
@@ -203,7 +223,10 @@ int offline_save(const struct offline_node *node, uint8_t **ret_image, size_t *r
         r = save(node, s);
     }
     if (r == 0) {
-        r = build_image(s, store_pin_build_backup, ret_image, ret_n);
+        const bool has_lent = has_lent_spares(node, s, id.incarnation);
+
+        r = build_image(
+            s, has_lent ? build_lender_backup : store_pin_build_backup, ret_image, ret_n);
     }
     (void)store_free(s);
     if (id.lock >= 0) {

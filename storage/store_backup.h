@@ -24,6 +24,10 @@ struct backup_key {
 
 struct store_pin;
 
+/* Has the backup say whether its node has given out spare addresses that the rows lack. A restore
+ * then keeps the spare addresses held, as a recovery does. */
+void store_pin_note_lent_spares(struct store_pin *p, bool has_lent);
+
 /* Like store_pin_build(). It returns only a backup that has passed store_backup_check(), and
  * otherwise ERR_CORRUPT. After any damage, the next start rebuilds the database. */
 int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n);

@@ -9,6 +9,7 @@
 #include "replication/peer/turn_clock.h"
 #include "server/app/installation.h"
 #include "server/app/state.h"
+#include "server/manage/admin/leases/lent.h"
 #include "storage/disk_budget.h"
 #include "storage/disk_free.h"
 #include "storage/store_backup.h"
@@ -52,7 +53,10 @@ static void make(struct app *a, char ret_error[BACKUP_ERROR_MAX])
     size_t n = 0;
     int r = store_pin_open(a->database, &pin);
 
-    r = r == 0 ? store_pin_build_backup(pin, &image, &n) : r;
+    if (r == 0) {
+        store_pin_note_lent_spares(pin, b->job.has_lent_spares);
+        r = store_pin_build_backup(pin, &image, &n);
+    }
     b->job.n_damaged_rows = r == 0 ? store_pin_count_damaged(pin) : 0;
     b->job.n_damaged_files = 0;
     (void)store_pin_free(pin);
@@ -159,6 +163,7 @@ static void tend_daily(struct app *a)
         b->is_due = false;
         begin_job(a);
     } else if (b->is_due) {
+        b->job.has_lent_spares = lent_has_spare(a->exchanges);
         store_end_deferral(a->store);
     }
 }

@@ -61,6 +61,7 @@ struct app_backup {
     struct { /* the worker's */
         struct backup_record record;
         struct daily_room room;
+        bool has_lent_spares;
         unsigned n_damaged_rows, n_damaged_files;
     } job;
 };

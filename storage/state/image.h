@@ -21,6 +21,9 @@
  * The sealed part of a backup is a skippable frame (RFC 8878 3.1.2) after the rows: the salt, and
  * then, encrypted, the header for all rows and a second zstd frame. Its tag covers all before it.
  * Unsealing puts that header and both frames together.
+ *
+ * `has_lent_spares` is stored as the Content_Checksum_flag of the first frame (RFC 8878 3.1.1.1.1).
+ * The header has no room for it, and this bit keeps the backup readable for older versions.
  */
 struct image_header {
     unsigned level;       /* feature level */
@@ -30,6 +33,7 @@ struct image_header {
     struct instant cluster_time;
     int64_t wall_offset_ms; /* wall time minus cluster time; from FEATURE_STEADY_TIME on */
     struct digest digest;
+    bool has_lent_spares; /* see store_pin_note_lent_spares() */
 };
 
 struct image_writer;

@@ -20,6 +20,8 @@
 enum {
     WINDOW_LOG_MAX = 23, /* a hostile frame may not ask for more than 8 MB */
     BUFFER_FIRST = 256 * 1024,
+    FRAME_DESCRIPTOR_AT = 4,
+    FRAME_CHECKSUM_FLAG = 1 << 2,
 };
 
 struct image_reader {
@@ -66,6 +68,8 @@ static int read_header(struct bytes image, struct image_header *ret_header, stru
     if (!is_ours || r.overrun || format == 0 || h.cluster_time.ms < 0) {
         return IMAGE_MALFORMED;
     }
+    h.has_lent_spares = r.rest.n > FRAME_DESCRIPTOR_AT &&
+                        (r.rest.at[FRAME_DESCRIPTOR_AT] & FRAME_CHECKSUM_FLAG) != 0;
     *ret_header = h;
     *ret_rows = r.rest;
     return 0;

@@ -97,7 +97,9 @@ int image_writer_new(struct image_writer **ret_writer, const struct image_header
     }
     w->stream = ZSTD_createCStream();
     if (w->stream == NULL || write_header(w, header) != 0 ||
-        ZSTD_isError(ZSTD_CCtx_setParameter(w->stream, ZSTD_c_compressionLevel, LEVEL))) {
+        ZSTD_isError(ZSTD_CCtx_setParameter(w->stream, ZSTD_c_compressionLevel, LEVEL)) ||
+        ZSTD_isError(
+            ZSTD_CCtx_setParameter(w->stream, ZSTD_c_checksumFlag, header->has_lent_spares))) {
         (void)image_writer_free(w);
         return ERR_NOMEM;
     }

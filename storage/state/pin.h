@@ -9,7 +9,8 @@ struct store_pin {
     struct store *state; /* a private store; leases only go into its digest */
     uint64_t index;      /* applied index at the time of the pin */
     struct digest stored;
-    bool has_head;      /* pin_read_head() has run */
+    bool has_head; /* pin_read_head() has run */
+    bool has_lent_spares;
     unsigned n_damaged; /* rows that its image lacks, or that a restore must repair */
 };
 

@@ -54,13 +54,25 @@ int store_image_read(struct bytes image, struct store_image *ret_image)
     return r == IMAGE_END ? 0 : r > 0 ? STORE_IMAGE_MALFORMED : r;
 }
 
+static bool has_lent_spares(struct bytes image)
+{
+    struct image_reader *from = NULL;
+    struct image_header header = { .has_lent_spares = true };
+
+    (void)image_reader_new(&from, image, &header); /* the restore reports any error */
+    (void)image_reader_free(from);
+    return header.has_lent_spares;
+}
+
 uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
 {
     /* Increment this when recluster() produces different rows, so that nodes which restored
      * differently refuse each other. */
     enum { RULES = 4 };
 
-    return hash64(image, RULES << 8 | identity) | 1;
+    const unsigned keeps_spares = has_lent_spares(image) ? 2 : 0; /* older versions free them */
+
+    return hash64(image, RULES << 8 | keeps_spares | identity) | 1;
 }
 
 /* Forgets what belongs to the nodes of the old cluster, and gives the cluster the id @id. */
@@ -329,7 +341,7 @@ int recluster(
         r = state_put_identity(s, &(struct identity6){ .version = 0 });
     }
     r = r == 0 && wall.ms != 0 ? skip_to(s, wall) : r;
-    r = r == 0 ? restored_spares_free(s) : r;
+    r = r == 0 && !has_lent_spares(image) ? restored_spares_free(s) : r;
     r = r == 0 ? succeed(s, (struct window){ .has_only_loans = false }, &lineage) : r;
     r = r == 0 ? begin_series(s, id, 1) : r;
     r = r == 0 ? record_restore(s, saved) : r;

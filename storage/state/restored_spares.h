@@ -3,7 +3,8 @@
 
 /*
  * Frees the spare addresses of a restored backup. The old cluster gave out all other free addresses
- * before them, so they are the least likely to have a client that the backup lacks.
+ * before them, so they are the least likely to have a client that the backup lacks. That is not
+ * true of a backup whose node had lent some, so its restore frees none.
  *
  * A node's stock shrinks from both ends: loans and recalls take its lowest addresses, and the
  * leader trims the highest. So `held_until` is a little later towards the middle, and the

@@ -98,6 +98,7 @@ static int write_parts(struct writing *w)
         .cluster_time = s->meta.cluster_time,
         .wall_offset_ms = wall_offset(&s->wall),
         .digest = stored,
+        .has_lent_spares = w->pin->has_lent_spares,
     };
 
     if (w->purpose == FOR_BACKUP) {
@@ -173,6 +174,11 @@ static int build(struct store_pin *p, enum purpose purpose, uint8_t **ret_image,
 int store_pin_build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
 {
     return build(p, FOR_RAFT, ret_image, ret_n);
+}
+
+void store_pin_note_lent_spares(struct store_pin *p, bool has_lent)
+{
+    p->has_lent_spares = has_lent;
 }
 
 int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)

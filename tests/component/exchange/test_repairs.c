@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "storage/state/recluster.h"
+#include "storage/store_backup.h"
 #include "support/pair_case.h"
 
 /* Which addresses a restored cluster gives first, and what a node waits for after a lone start. */
@@ -13,7 +14,7 @@
     "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::1-fd00:1::28'}]}],\n" \
     "    delegation: [{prefix: 'fd00:8000::/51', length: 56}]}\n"
 
-static void restore(void)
+static void restore_backup(bool has_lent_spares)
 {
     struct store_pin *pin = NULL;
     uint8_t *image = NULL;
@@ -21,6 +22,7 @@ static void restore(void)
 
     assert_int_equal(store_commit(node.store), 0);
     assert_int_equal(store_pin_new(node.store, &pin), 0);
+    store_pin_note_lent_spares(pin, has_lent_spares);
     assert_int_equal(store_pin_build(pin, &image, &n), 0);
     (void)store_pin_free(pin);
     assert_int_equal(
@@ -30,6 +32,11 @@ static void restore(void)
     node.view.n = 1; /* all addresses are in its share */
     one_node_wait(&node, 5000);
     assert_int_equal(one_node_restart(&node), 0);
+}
+
+static void restore(void)
+{
+    restore_backup(false);
 }
 
 static void answer_no_probe(void)
@@ -87,6 +94,25 @@ TEST(a_restored_cluster_begins_in_the_middle_of_the_old_spare_addresses)
 
         assert_true(is_among(middle6, ip_of6(prefix6_from(reply.address).address)));
         assert_true(is_among(middle, ip_of4(offer_to(client))));
+    }
+}
+
+TEST(it_keeps_them_held_if_the_node_of_the_backup_had_lent_some)
+{
+    site6_apply(&node, POOLS("without-quorum: serve\nspare: 5"));
+    for (unsigned i = 0; i < 3; i++) {
+        (void)tend(ALL_VOUCH);
+    }
+
+    const struct ip middle[] = { third_spare(1, false), third_spare(2, false) };
+    const struct ip middle6[] = { third_spare(1, true), third_spare(2, true) };
+
+    restore_backup(true);
+    for (uint8_t client = 1; client <= 4; client++) {
+        const struct last_reply6 reply = lease6_of(client);
+
+        assert_false(is_among(middle6, ip_of6(prefix6_from(reply.address).address)));
+        assert_false(is_among(middle, ip_of4(offer_to(client))));
     }
 }
 
@@ -208,6 +234,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, exchange_case_teardown)
         CASE(a_restored_cluster_begins_in_the_middle_of_the_old_spare_addresses),
+        CASE(it_keeps_them_held_if_the_node_of_the_backup_had_lent_some),
         CASE(in_a_well_used_pool_it_begins_with_the_lease_that_ended_last),
         CASE(in_a_nearly_unused_pool_it_leaves_ended_leases_to_their_clients),
         CASE(a_lost_lease_is_adopted_although_its_address_is_on_offer),

@@ -1,6 +1,7 @@
 #include <time.h>
 
 #include "base/err.h"
+#include "server/manage/admin/leases/lent.h"
 #include "server/manage/admin/status/routes.h"
 #include "storage/store.h"
 #include "storage/store_backup.h"
@@ -166,16 +167,43 @@ void api_verify(const struct http_request *request, struct http_answer *answer)
     (void)call_free(own);
 }
 
+static bool read_lent(struct call *call, const struct admin_sources *sources)
+{
+    call->id = lent_has_spare(sources->exchanges);
+    return false;
+}
+
+/* Assumes so if the event loop does not answer, because that must not prevent a backup. */
+static bool has_lent_spares(const struct http_request *request)
+{
+    static const struct call_task task = { read_lent, NULL };
+    struct http_answer none = { .status = 0 };
+    struct call *call = call_new(CALL_READ);
+
+    if (call != NULL) {
+        call->task = &task;
+        call = handler_call(request, call, CALL_WAIT_MS, &none);
+    }
+
+    const bool has_lent = call == NULL || call->id != 0;
+
+    (void)call_free(call);
+    free(none.body);
+    return has_lent;
+}
+
 void api_get_snapshot(const struct http_request *request, struct http_answer *answer)
 {
     struct store_pin *pin = NULL;
     uint8_t *image = NULL;
     size_t n = 0;
     int r = 0;
+    const bool has_lent = has_lent_spares(request); /* first, or one may be recorded in between */
 
     handler_wait_for_database(request);
     r = store_pin_open(request->database, &pin);
     if (r == 0) {
+        store_pin_note_lent_spares(pin, has_lent);
         r = store_pin_build_backup(pin, &image, &n);
         r = r == ERR_CORRUPT ? STORE_PIN_DAMAGED : r;
     }

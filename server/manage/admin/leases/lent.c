@@ -116,6 +116,17 @@ bool lent_next(const struct admin_sources *sources, struct lent_walk *w)
     return false;
 }
 
+bool lent_has_spare(const struct exchanges *x)
+{
+    const struct loans *loans = exchanges_loans(x);
+    const struct loan *l = loans_next(loans, NULL);
+
+    while (l != NULL && (!l->is_spare || l->state == LOAN_RECORDED)) {
+        l = loans_next(loans, l);
+    }
+    return l != NULL;
+}
+
 bool lent_next_free(const struct admin_sources *sources, struct lent_walk *w)
 {
     while (lent_next(sources, w)) {

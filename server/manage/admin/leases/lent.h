@@ -31,6 +31,9 @@ bool lent_next(const struct admin_sources *sources, struct lent_walk *w);
 /* The same, for the addresses that their pools still count as free. */
 bool lent_next_free(const struct admin_sources *sources, struct lent_walk *w);
 
+/* Returns whether one of them has a spare address, which the log does not show as given. */
+bool lent_has_spare(const struct exchanges *x);
+
 /* Returns the cluster time that is displayed as now. After a start without quorum, the node's
  * estimate lacks all time since its last log entry, so the host's clock counts if it is ahead. */
 struct instant lent_now(const struct admin_sources *sources);
