@@ -24,6 +24,7 @@ static const struct {
     { "raft",                                 DIR_WORKING       },
     { "raft/*",                               DIR_WORKING       },
     { "leases.db.damaged-*",                  DIR_LEFT_DATABASE },
+    { "leases.db.outgrown*",                  DIR_LEFT_DATABASE },
     { "replaced-????????T??????Z/leases.db*", DIR_LEFT_DATABASE },
     { "replaced-????????T??????Z",            DIR_LEFT_LOG      },
     { "replaced-????????T??????Z/*",          DIR_LEFT_LOG      },

@@ -7,7 +7,8 @@
  * What the files of a data directory take on disk, and the removal of leftovers.
  *
  * Leftovers are what a repair or a recovery has kept for inspection: leases.db.damaged-*,
- * raft.damaged-* and replaced-*. Files that the node has not made are neither counted nor removed.
+ * leases.db.outgrown, raft.damaged-* and replaced-*. Files that the node has not made are neither
+ * counted nor removed.
  */
 enum dir_part {
     DIR_DATABASE,

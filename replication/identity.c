@@ -168,6 +168,17 @@ static int lock_dir(const char *dir, int *ret_lock)
     return 0;
 }
 
+bool identity_is_locked(const char *dir)
+{
+    int lock = -1;
+    const int r = lock_dir(dir, &lock);
+
+    if (r == 0) {
+        (void)close(lock);
+    }
+    return r == IDENTITY_IN_USE;
+}
+
 static int read_file(const char *dir, struct identity *ret_identity, bool *ret_found)
 {
     char path[PATH_MAX], text[IDENTITY_TEXT_MAX];
@@ -286,6 +297,14 @@ int identity_open(struct identity *ret_identity, const struct identity_options *
     id.lock = lock;
     *ret_identity = id;
     return 0;
+}
+
+/* The file has no checksum. But the incarnation of another directory is random, and would differ
+ * from the recorded one in more than a hexadecimal digit. */
+bool identity_is_damaged(const struct identity *id, uint64_t recorded)
+{
+    return id->former == 0 && recorded != 0 && recorded != id->incarnation &&
+           __builtin_popcountll(recorded ^ id->incarnation) <= 4;
 }
 
 void identity_close(struct identity *id)

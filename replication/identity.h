@@ -81,4 +81,9 @@ size_t identity_format(const struct identity *id, char out[IDENTITY_TEXT_MAX]);
 /* Returns 0, IDENTITY_NEWER_FORMAT or IDENTITY_UNREADABLE. */
 int identity_parse(struct bytes text, struct identity *ret_identity);
 
+/* Returns whether the incarnation is a damaged form of the one that the log has @recorded. */
+bool identity_is_damaged(const struct identity *id, uint64_t recorded);
+
+bool identity_is_locked(const char *dir); /* by identity_open(), in any process */
+
 #endif

@@ -129,7 +129,9 @@ void lasting_start(struct replica *r)
 {
     if (r->vouching.is_lasting) {
         proven_apply(r);
-    } else if (r->config.loans.is_damaged || store_run(r->store, r->config.node).is_lasting) {
+    } else if (
+        !r->config.rejoins && /* or it is the log that was lost */
+        (r->config.loans.is_damaged || store_run(r->store, r->config.node).is_lasting)) {
         r->lasting.problem = LOANS_PROBLEM_LOST;
         log_warning(
             "loans-lost",

@@ -1,6 +1,7 @@
 #include "replication/loans_file.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -15,11 +16,19 @@
 /*
  * The file is replaced as a whole, because a torn append could not be told from a file that has
  * lost its end.
+ *
+ * A full disk has no room for a second file. So the file keeps blocks in reserve beyond its end,
+ * and is then overwritten in place. A power cut during that write leaves a wrong checksum, which
+ * is as safe as no file.
  */
 
 static const uint64_t magic = UINT64_C(0x4c484c4f414e5331); /* "LHLOANS1" */
 
-enum { HEAD_SIZE = 24, CHECKSUM_SIZE = 8 };
+enum {
+    HEAD_SIZE = 24,
+    CHECKSUM_SIZE = 8,
+    RESERVE_SIZE = 256 << 10, /* for more than a thousand further loans */
+};
 
 /* Returns the contents of the open file @f, or no bytes. */
 static struct bytes read_all(FILE *f, uint8_t **ret_buffer)
@@ -70,7 +79,54 @@ struct loans_file loans_file_read(const char *dir, uint64_t incarnation, uint8_t
     return parse(all, incarnation);
 }
 
-/* These two return 0 or an errno. */
+/* Some file systems cannot reserve blocks. The write in place may then fail too. */
+static void reserve(const char *path, size_t n)
+{
+    const int fd = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+
+    if (fd >= 0) {
+        (void)fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, (off_t)(n + RESERVE_SIZE));
+        (void)close(fd);
+    }
+}
+
+/* Truncates only a longer file, because that frees the reserve. */
+static bool overwrite(const char *path, struct bytes all)
+{
+    const int fd = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+    struct stat st;
+
+    if (fd < 0) {
+        return false;
+    }
+
+    const bool is_done = write(fd, all.at, all.n) == (ssize_t)all.n && fstat(fd, &st) == 0 &&
+                         (st.st_size == (off_t)all.n || ftruncate(fd, (off_t)all.n) == 0) &&
+                         fsync(fd) == 0;
+
+    return close(fd) == 0 && is_done;
+}
+
+/* These three return 0 or an errno. */
+
+static int store(const char *dir, struct bytes all)
+{
+    char path[PATH_MAX];
+
+    if (!dir_path(dir, LOANS_FILE_NAME, path)) {
+        return ENAMETOOLONG;
+    }
+
+    const int error = dir_replace(dir, LOANS_FILE_NAME, (const char *)all.at, all.n) ? 0 : errno;
+    const bool is_full = error == ENOSPC || error == EDQUOT;
+
+    /* The directory is synced too, in case that was the step which failed. */
+    if (error != 0 && !(is_full && overwrite(path, all) && file_sync_dir(dir) == 0)) {
+        return error;
+    }
+    reserve(path, all.n);
+    return 0;
+}
 
 static int replace(const char *dir, uint64_t incarnation, struct loans_file file)
 {
@@ -89,7 +145,7 @@ static int replace(const char *dir, uint64_t incarnation, struct loans_file file
     writer_bytes(&w, file.loans);
     writer_u64(&w, hash64(writer_done(&w), 0));
 
-    const int error = dir_replace(dir, LOANS_FILE_NAME, buffer, n) ? 0 : errno;
+    const int error = store(dir, bytes_of(buffer, n));
 
     free(buffer);
     return error;

@@ -8,7 +8,7 @@
  * the leases that it has given and the log may lack.
  *
  * It has a magic word, the incarnation, the run, the loans (server/dhcp/policy/loans.h) and a
- * checksum, and is always replaced as a whole. Without an intact one the run counts as crashed, so
+ * checksum, and is always written as a whole. Without an intact one the run counts as crashed, so
  * removing the file is always safe.
  */
 #define LOANS_FILE_NAME "loans"

@@ -18,6 +18,7 @@
 #include "storage/state/name_choice.h"
 #include "storage/store_ended.h"
 #include "storage/store_settings.h"
+#include "storage/store_space.h"
 
 enum {
     OPEN_DAMAGED = 100, /* internal addition to store_open_outcome */
@@ -105,14 +106,14 @@ static int open_database(struct store *s)
     }
 }
 
-/* Gives the space of the WAL to the first writes. If the file has no room for the WAL's pages, no
- * checkpoint would ever succeed, whereas a rebuilt database needs no such WAL. */
+/* Gives the space of the WAL to the first writes. If the file has no room for the WAL's pages, they
+ * stay where they are. A full disk may also show as ERR_IO, so that is no sign of damage. */
 static int free_wal(struct store *s)
 {
     const bool is_short = !s->is_volatile && disk_free_bytes(s->path) < disk_budget_of(0).reserve;
     const int r = is_short ? db_empty_wal(s->db) : 0;
 
-    if (r == DB_CHECKPOINT_NO_ROOM || r == ERR_IO || r == ERR_CORRUPT) {
+    if (r == ERR_CORRUPT) {
         return OPEN_DAMAGED;
     }
     return r < 0 ? r : 0;
@@ -409,6 +410,11 @@ int store_set_aside(struct store *s, const char *why)
 int store_outgrow(const struct store *s)
 {
     return set_aside_mark(s->path, set_aside_outgrown);
+}
+
+int store_delete_outgrown(const struct store *s)
+{
+    return set_aside_delete_outgrown(s->path);
 }
 
 int state_settle(struct store *s, int r)

@@ -15,7 +15,8 @@ const char *store_open_reason(int outcome)
     case STORE_NOT_A_DATABASE:
         return "the file is not a leasehold database; move it away";
     case STORE_READ_ONLY:
-        return "the directory or the file cannot be written; check owner and free space";
+        return "the directory or the file cannot be written; check its owner, and whether the "
+               "disk is read-only";
     case STORE_NO_MAPPING:
         return "the file system lacks shared mappings (mmap), which SQLite needs; put the data "
                "directory on another, such as ext4 or UBIFS";

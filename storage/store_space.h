@@ -61,4 +61,8 @@ int store_image_size(struct bytes image, uint64_t *ret_bytes);
 void store_set_disk_space(struct store *s, uint64_t n_bytes);
 uint64_t store_disk_space(const struct store *s); /* 0 until it is set */
 
+/* Deletes the database that store_outgrow() has given up, if there is one. Call it once the log has
+ * proved sound. Returns 0 or ERR_IO. */
+int store_delete_outgrown(const struct store *s);
+
 #endif

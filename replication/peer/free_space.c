@@ -14,8 +14,9 @@
  * than an eighth of the node's memory. Installing a snapshot, a rebuild and an upgrade need no room
  * for a second copy of the database.
  *
- * Near the reserve, the node first removes leftovers: leases.db.damaged-* and the databases in
- * replaced-*; then, if the cluster has a leader, raft.damaged-* and the rest of replaced-*. It also
+ * Near the reserve, the node first removes leftovers, but only once it knows of another copy.
+ * leases.db.damaged-* and the databases in replaced-* go if its own log has proved sound, or if the
+ * cluster has a leader. raft.damaged-* and the rest of replaced-* need a leader. The node also
  * commits less often. If clients come faster than the disk writes, their answers wait while the
  * node empties its WAL. A long query prevents that, and the node may then pause at its reserve.
  * While the database keeps to its limit, the log and the WAL may borrow half of the reserve. The
@@ -82,7 +83,8 @@ void free_space_survey(struct free_space *s)
 {
     struct space_survey *v = &s->survey;
     const uint64_t missing = lack(disk_free_bytes(s->dir), v->wanted);
-    const uint64_t freed = missing == 0 ? 0 : dir_use_remove(s->dir, DIR_LEFT_DATABASE, missing);
+    const bool removes = missing > 0 && (v->has_log || v->has_leader);
+    const uint64_t freed = removes ? dir_use_remove(s->dir, DIR_LEFT_DATABASE, missing) : 0;
 
     if (freed < missing && v->has_leader) {
         (void)dir_use_remove(s->dir, DIR_LEFT_LOG, missing - freed);
@@ -147,19 +149,16 @@ struct replica_database free_space_report(const struct free_space *s)
 
 /* ---- The start */
 
-void free_space_prepare(const char *dir)
-{
-    const uint64_t missing = lack(disk_free_bytes(dir), disk_budget_of(0).wal);
-
-    (void)dir_use_remove(dir, DIR_LEFT_DATABASE, missing);
-}
-
-/* Removes leftover databases if the reserve needs their space, or the one that is to be rebuilt. */
-static void remove_databases(struct free_space *s)
+void free_space_log_loaded(struct free_space *s, struct bytes snapshot)
 {
     const bool rebuilds = store_applied_index(s->store) == 0;
     const uint64_t left = s->survey.use.bytes[DIR_LEFT_DATABASE];
 
+    if (left == 0 || (snapshot.n > 0 && !store_image_is_whole(snapshot))) {
+        return;
+    }
+    (void)store_delete_outgrown(s->store); /* a failure is logged, and only costs disk space */
+    s->survey.has_log = true;
     free_space_begin_survey(s, false);
     s->survey.wanted += rebuilds ? left : 0;
     free_space_survey(s);
@@ -179,8 +178,11 @@ int free_space_open(
     s->snapshot = (struct snapshot_size){ s->survey.use.snapshot_bytes, s->database.used_bytes };
     s->used_before = s->database.used_bytes;
     set_limit(s);
-    remove_databases(s);
-    s->was_short_at_start = s->survey.n_free < s->reserve;
+
+    /* Leftovers give way before the lease history does. */
+    const uint64_t n_free = s->survey.n_free + s->survey.use.bytes[DIR_LEFT_DATABASE];
+
+    s->was_short_at_start = n_free < s->reserve;
     if (s->limit == 0 || (!s->was_short_at_start &&
                           (s->database.can_shrink || s->database.file_bytes <= s->limit))) {
         return 0;
@@ -189,7 +191,7 @@ int free_space_open(
     /* The WAL is empty now, and will grow again. */
     const uint64_t wanted = s->reserve + disk_budget_of_store(s->store).wal;
 
-    return store_compact(s->store, s->was_short_at_start ? wanted - s->survey.n_free : 0);
+    return store_compact(s->store, s->was_short_at_start ? wanted - n_free : 0);
 }
 
 /* ---- Checks */

@@ -19,6 +19,7 @@ struct raft_message;
 struct space_survey {
     uint64_t wanted; /* free bytes; leftovers are removed to get them */
     bool has_leader; /* then a quorum has all committed entries, and leftover logs may go */
+    bool has_log;    /* the own one is sound and whole, so leftover databases may go */
     struct dir_use use;
     uint64_t n_free;
 };
@@ -49,13 +50,14 @@ struct free_space {
     struct space_survey survey;
 };
 
-/* Removes leftover databases from a nearly full @dir, so that the database can be opened. */
-void free_space_prepare(const char *dir);
-
 /* Begins to watch @dir, and makes room if it has too little. @store may have no other connection
  * yet. Returns 0 or ERR_*. */
 int free_space_open(
     struct free_space *s, const char *dir, struct store *store, uint64_t fixed_reserve);
+
+/* Call when the node has read its whole log, but has not restored its @snapshot yet. If that is
+ * sound too, leftover databases give way to the reserve, and to one that is to be rebuilt. */
+void free_space_log_loaded(struct free_space *s, struct bytes snapshot);
 
 /* Compares the free space with the reserve, and logs when it becomes short or is back. Shrinks the
  * database by a step if that is due. Returns 0 or ERR_*. */

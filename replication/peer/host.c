@@ -597,16 +597,6 @@ static int refuse_log_without_identity(const struct host *h)
     return refuse_identity(h, IDENTITY_UNREADABLE);
 }
 
-/* The file has no checksum. But the incarnation of another directory is random, and would differ
- * from the recorded one in more than a hexadecimal digit. */
-static bool is_incarnation_damaged(struct host *h)
-{
-    const uint64_t known = replica_known_dir(h->replica, h->identity.node);
-
-    return h->identity.former == 0 && known != 0 && known != h->identity.incarnation &&
-           __builtin_popcountll(known ^ h->identity.incarnation) <= 4;
-}
-
 /* Returns what host_open() does. */
 static int open_identity(struct host *h)
 {
@@ -662,6 +652,16 @@ static int set_log_aside(struct host *h)
     return r == 0 ? ERR_CORRUPT : r;
 }
 
+bool host_lacks_log(const struct host *h)
+{
+    return h->identity.former != 0;
+}
+
+static void on_log_loaded(void *data, struct bytes snapshot)
+{
+    free_space_log_loaded(&((struct host *)data)->space, snapshot);
+}
+
 /* Returns what host_open() does. */
 static int open_disk(struct host *h)
 {
@@ -671,6 +671,7 @@ static int open_disk(struct host *h)
         .dir = dir,
         .data = h,
         .send = send_raft,
+        .loaded = h->identity.is_formed && !host_lacks_log(h) ? on_log_loaded : NULL,
     };
     int r = snprintf(dir, sizeof dir, "%s/raft", h->config.dir);
 
@@ -842,7 +843,8 @@ static int start(struct host *h)
     if (r == ERR_CORRUPT) {
         return set_log_aside(h);
     }
-    if (r == 0 && is_incarnation_damaged(h)) {
+    if (r == 0 &&
+        identity_is_damaged(&h->identity, replica_known_dir(h->replica, h->identity.node))) {
         return refuse_identity(h, IDENTITY_UNREADABLE);
     }
     r = r == 0 ? record_log(h) : r;

@@ -91,4 +91,7 @@ bool host_is_database_held(const struct host *h);
 void host_close(struct host *h, void (*closed)(void *data), void *data);
 struct host *host_free(struct host *h);
 
+/* Returns whether the node has set a damaged log aside, and has no whole copy yet. */
+bool host_lacks_log(const struct host *h);
+
 #endif

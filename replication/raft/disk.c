@@ -39,6 +39,7 @@ struct raft_disk {
     void (*uv_close)(struct raft_io *io, raft_io_close_cb closed);
     int (*uv_set_term)(struct raft_io *io, raft_term term);
     int (*uv_set_vote)(struct raft_io *io, raft_id node);
+    __typeof__(((struct raft_io *)NULL)->load) uv_load;
     char dir[PATH_MAX];
     struct vote_record record;
     raft_io_recv_cb receive; /* NULL: not started, or closing */
@@ -99,6 +100,28 @@ static int disk_start(
     log_info("log-writes", "mode=%s", raft_write_mode_name());
     d->receive = receive;
     return d->uv_start(io, ms, tick, receive);
+}
+
+/* NOLINTNEXTLINE(readability-function-size): the signature is the library's */
+static int disk_load(
+    struct raft_io *io,
+    raft_term *term,
+    raft_id *voted_for,
+    struct raft_snapshot **snapshot,
+    raft_index *start,
+    struct raft_entry *entries[],
+    size_t *n_entries)
+{
+    struct raft_disk *d = disk_of(io);
+    const int r = d->uv_load(io, term, voted_for, snapshot, start, entries, n_entries);
+
+    if (r == 0 && d->options.loaded != NULL) {
+        const struct raft_buffer *image = *snapshot == NULL ? NULL : (*snapshot)->bufs;
+
+        d->options.loaded(
+            d->options.data, image == NULL ? bytes_of(NULL, 0) : bytes_of(image->base, image->len));
+    }
+    return r;
 }
 
 /* Also writes the term to the vote record, before any peer learns of it. disk_set_vote() does the
@@ -377,6 +400,8 @@ static int init_uv(struct raft_disk *d)
     d->uv_close = d->io.close;
     d->uv_set_term = d->io.set_term;
     d->uv_set_vote = d->io.set_vote;
+    d->uv_load = d->io.load;
+    d->io.load = disk_load;
     d->io.start = disk_start;
     d->io.close = disk_close;
     d->io.set_term = disk_set_term;

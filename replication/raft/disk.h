@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/bytes.h"
+
 /*
  * The production struct raft_io: raft_uv's log, snapshots and timer, with our own networking.
  *
@@ -23,12 +25,14 @@ struct raft_disk_options {
     struct uv_loop_s *loop;
     const char *dir; /* created if missing; its parent must exist */
     size_t segment;  /* bytes of the smallest segment file; 0: the budget without leases */
-    void *data;      /* for @send, which must behave as mesh_send_raft() does */
+    void *data;      /* for the callbacks; @send must behave as mesh_send_raft() does */
     int (*send)(
         void *data,
         struct raft_io_send *request,
         const struct raft_message *message,
         raft_io_send_cb sent);
+    /* All entries have been read without an error. @snapshot is unchecked, or empty. May be NULL. */
+    void (*loaded)(void *data, struct bytes snapshot);
 };
 
 /* Returns 0, ERR_NOMEM, ERR_IO (logged), or a raft_disk_outcome. */

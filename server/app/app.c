@@ -14,7 +14,6 @@
 #include "base/platform.h"
 #include "base/priority.h"
 #include "replication/data_dir.h"
-#include "replication/peer/free_space.h"
 #include "replication/wall.h"
 #include "server/app/first_start.h"
 #include "server/app/installation.h"
@@ -398,7 +397,6 @@ static int open_store(struct app *a)
         return APP_REFUSED;
     }
     (void)snprintf(a->database, sizeof a->database, "%s/leases.db", node_text(c->data));
-    free_space_prepare(node_text(c->data));
 
     int r = store_open(&a->store, &options, &a->is_rebuilt);
 

@@ -35,7 +35,9 @@ static bool with_suffix(const char *path, const char *suffix, char out[PATH_MAX]
 
 static const char mark_suffix[] = ".set-aside";
 static const char *const suffixes[] = { "", "-wal", "-shm" };
+static const char outgrown_suffix[] = ".outgrown";
 const char set_aside_outgrown[] = "outgrown";
+const char set_aside_unfinished[] = "unfinished";
 
 int set_aside_mark(const char *path, const char *why)
 {
@@ -92,13 +94,12 @@ bool set_aside_name(const char *path, char out[PATH_MAX])
     return with_suffix(path, stamp, out);
 }
 
-static bool is_outgrown(const char *path)
+static bool is_marked_as(const char *path, const char *why)
 {
     char mark[PATH_MAX];
-    char why[sizeof set_aside_outgrown] = "";
+    char text[sizeof set_aside_unfinished + 1] = "";
     int fd = with_suffix(path, mark_suffix, mark) ? open(mark, O_RDONLY | O_CLOEXEC) : -1;
-    bool ret = fd >= 0 && read(fd, why, sizeof why) == (ssize_t)sizeof why - 1 &&
-               strcmp(why, set_aside_outgrown) == 0;
+    bool ret = fd >= 0 && read(fd, text, sizeof text - 1) > 0 && strcmp(text, why) == 0;
 
     if (fd >= 0) {
         (void)close(fd);
@@ -122,26 +123,34 @@ int set_aside_unmark(const char *path)
     return delete (path, mark_suffix);
 }
 
-/* Deletes the marker last, so that after a crash a new database cannot inherit the old WAL. */
-static int delete_outgrown(const char *path)
+static int delete_all(const char *path)
 {
     int r = 0;
 
     for (unsigned i = 0; r == 0 && i < ARRAY_LENGTH(suffixes); i++) {
         r = delete (path, suffixes[i]);
     }
-    return r == 0 ? set_aside_unmark(path) : r;
+    return r;
 }
 
+int set_aside_delete_outgrown(const char *path)
+{
+    char outgrown[PATH_MAX];
+
+    return with_suffix(path, outgrown_suffix, outgrown) ? delete_all(outgrown) : ERR_IO;
+}
+
+/* Deletes the marker last, so that after a crash a new database cannot inherit the old WAL. */
 int set_aside_move(const char *path)
 {
+    const bool is_outgrown = is_marked_as(path, set_aside_outgrown);
     char to[PATH_MAX];
     char text[LOG_TEXT_MAX];
 
-    if (is_outgrown(path)) {
-        return delete_outgrown(path);
+    if (is_marked_as(path, set_aside_unfinished)) {
+        return delete_all(path) == 0 ? set_aside_unmark(path) : ERR_IO;
     }
-    if (!set_aside_name(path, to)) {
+    if (is_outgrown ? !with_suffix(path, outgrown_suffix, to) : !set_aside_name(path, to)) {
         return ERR_IO;
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(suffixes); i++) {
@@ -151,6 +160,8 @@ int set_aside_move(const char *path)
             return r;
         }
     }
-    log_error("database-set-aside", "kept=%s", log_text(bytes_of_text(to), text, sizeof text));
+    if (!is_outgrown) {
+        log_error("database-set-aside", "kept=%s", log_text(bytes_of_text(to), text, sizeof text));
+    }
     return set_aside_unmark(path);
 }

@@ -18,13 +18,17 @@ bool set_aside_name(const char *path, char out[PATH_MAX]);
 /* Creates the marker file with the text @why. Thread-safe. Returns 0 or ERR_IO. */
 int set_aside_mark(const char *path, const char *why);
 
-/* The @why for a database that has become too large for the disk. It is deleted, not kept. */
-extern const char set_aside_outgrown[];
+/* The @why for a database whose WAL has become too large for the disk, and for one that is being
+ * rewritten without a journal. */
+extern const char set_aside_outgrown[], set_aside_unfinished[];
+
 bool set_aside_is_marked(const char *path);
 int set_aside_unmark(const char *path); /* returns 0 or ERR_IO */
 
-/* Renames the closed database at @path to set_aside_name(), or deletes it if it was marked as
- * outgrown. Removes the marker. Returns 0 or ERR_IO. */
+/* Renames the closed database at @path to set_aside_name(), or an outgrown one to
+ * "@path.outgrown". Deletes an unfinished one. Removes the marker. Returns 0 or ERR_IO. */
 int set_aside_move(const char *path);
+
+int set_aside_delete_outgrown(const char *path); /* returns 0 or ERR_IO */
 
 #endif

@@ -122,11 +122,11 @@ int store_compact(struct store *s, uint64_t n_bytes)
     if (r != 0) {
         return r < 0 ? state_settle(s, r) : 0;
     }
-    if (store_outgrow(s) == 0) { /* there is no journal to undo half of the work */
+    if (set_aside_mark(s->path, set_aside_unfinished) == 0) { /* no journal undoes half of it */
         r = rewrite(s, n_bytes);
     }
-    r = r == 0 ? db_enter_wal(s->db) : r;
-    return r == 0 ? set_aside_unmark(s->path) : r;
+    r = r == 0 ? set_aside_unmark(s->path) : r; /* first, since a new WAL may find no room */
+    return r == 0 ? db_enter_wal(s->db) : r;
 }
 
 uint64_t space_piece_bytes(const struct store *s)

@@ -1,8 +1,10 @@
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "replication/loans_file.h"
 #include "support/dir.h"
 #include "support/files.h"
@@ -11,6 +13,16 @@
 enum { INCARNATION = 5, RUN = 6 };
 
 static char dir[DIR_PATH_MAX];
+
+static bool is_full;
+
+int __real_file_replace(const char *path, struct bytes contents, struct file_options options);
+int __wrap_file_replace(const char *path, struct bytes contents, struct file_options options);
+
+int __wrap_file_replace(const char *path, struct bytes contents, struct file_options options)
+{
+    return is_full ? ENOSPC : __real_file_replace(path, contents, options);
+}
 
 static enum loans_write write_run(uint64_t run)
 {
@@ -77,9 +89,22 @@ TEST(a_file_that_cannot_be_replaced_is_removed)
     assert_int_equal(write_run(0), LOANS_STUCK);
 }
 
+TEST(on_a_full_disk_it_is_written_in_place)
+{
+    const struct loans_file longer = { .run = RUN, .loans = bytes_of_text("many more loans") };
+    int error = 0;
+
+    assert_int_equal(write_run(RUN), LOANS_WRITTEN);
+    is_full = true;
+    assert_int_equal(loans_file_write(dir, INCARNATION, longer, &error), LOANS_WRITTEN);
+    assert_int_equal(write_run(RUN + 1), LOANS_WRITTEN);
+    assert_reads(INCARNATION, RUN + 1, false);
+}
+
 static int set_up(void **state)
 {
     (void)state;
+    is_full = false;
     dir_make(dir);
     return 0;
 }
@@ -98,6 +123,7 @@ int main(void)
             only_an_intact_file_of_this_data_directory_names_a_run, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             a_file_that_cannot_be_replaced_is_removed, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(on_a_full_disk_it_is_written_in_place, set_up, tear_down),
     };
 
     return cmocka_run_group_tests_name("loans_file", tests, NULL, NULL);
