@@ -360,6 +360,14 @@ TEST(a_node_that_is_cut_off_does_not_say_that_nobody_answers)
         "critical: this node has no quorum: no new client gets an address here\n");
 }
 
+TEST(a_lost_log_is_told_only_while_no_quorum_replaces_it)
+{
+    assert_non_null(strstr(
+        alerts_with("'majority': true", "'majority': false, 'lacks_log': true"),
+        "critical: the log of leases on this node was damaged"));
+    assert_string_equal(alerts_with("'majority': true", "'majority': true, 'lacks_log': true"), "");
+}
+
 TEST(a_node_that_starts_has_nothing_critical_to_say)
 {
     assert_string_equal(
@@ -704,6 +712,7 @@ int main(void)
         cmocka_unit_test(what_keeps_names_from_a_dns_server_is_told),
         cmocka_unit_test(times_that_wait_for_the_end_of_an_upgrade_are_told),
         cmocka_unit_test(a_node_that_is_cut_off_does_not_say_that_nobody_answers),
+        cmocka_unit_test(a_lost_log_is_told_only_while_no_quorum_replaces_it),
         cmocka_unit_test(a_node_that_starts_has_nothing_critical_to_say),
         cmocka_unit_test(two_voters_are_told_while_they_are_a_majority),
         cmocka_unit_test(an_interface_of_another_network_is_told_with_the_one_that_fits),

@@ -18,6 +18,7 @@ static const struct rule {
     enum scope scope;
 } rules[] = {
 #define FOLLOWS(effect, cause, scope) { ALERT_IS_##effect, ALERT_IS_##cause, scope }
+    FOLLOWS(NO_MAJORITY, LOG_LOST, ANYWHERE),
     FOLLOWS(NODE_SILENT, NO_MAJORITY, ANYWHERE),
     FOLLOWS(NOT_SERVING_ALONE, NO_MAJORITY, ANYWHERE),
     FOLLOWS(SPARES_USED_UP, NO_MAJORITY, ANYWHERE),

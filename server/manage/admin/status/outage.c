@@ -614,7 +614,10 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
     alerts_set_flag(a, "unlimited", status->outage.unlimited);
     alerts_set_flag(a, "serves", status->outage.serves);
     alerts_raise(a, ALERT_IS_NO_MAJORITY);
-    if (status->outage.restarted && !status->outage.serves && !status->outage.asks_partner &&
+    if (status->lacks_log) {
+        alerts_raise(a, ALERT_IS_LOG_LOST);
+    } else if (
+        status->outage.restarted && !status->outage.serves && !status->outage.asks_partner &&
         status->holds.serve.n > 0 && !status->is_witness && !is_stuck(status)) {
         alerts_raise(a, ALERT_IS_NOT_SERVING_ALONE);
     }

@@ -512,6 +512,7 @@ static struct status cluster_of(const struct admin_sources *sources, struct aren
         .is_leader = replica_is_leader(r),
         .is_voter = replica_is_voter(r),
         .is_witness = node_is_witness(sources->config) && !replica_stands_back(sources->replica),
+        .lacks_log = host_lacks_log(sources->host),
         .invites = sources->config->tls.is_auto,
         .term = (int64_t)replica_term(r),
         .majority = replica_has_majority(r),
