@@ -168,17 +168,6 @@ static int lock_dir(const char *dir, int *ret_lock)
     return 0;
 }
 
-bool identity_is_locked(const char *dir)
-{
-    int lock = -1;
-    const int r = lock_dir(dir, &lock);
-
-    if (r == 0) {
-        (void)close(lock);
-    }
-    return r == IDENTITY_IN_USE;
-}
-
 static int read_file(const char *dir, struct identity *ret_identity, bool *ret_found)
 {
     char path[PATH_MAX], text[IDENTITY_TEXT_MAX];

@@ -498,6 +498,7 @@ static int open_host(struct app *a)
 
     int r = host_open(&a->host, &config, &ops, a->store);
 
+    a->may_wait = a->may_wait && r != ERR_CORRUPT; /* the log is aside, and the next start works */
     a->trouble = r == HOST_BAD_IDENTITY ? TROUBLE_IDENTITY
                  : r == HOST_BAD_LOG    ? TROUBLE_LOG
                                         : TROUBLE_NONE;
@@ -686,12 +687,11 @@ int app_serve(const char *config_path)
     int exit = app_read_config(&a, &a.file);
 
     a.trouble = exit == APP_REFUSED ? TROUBLE_NODE_FILE : TROUBLE_NONE;
+    app_note_start(&a);
     exit = exit == 0 ? check_kernel() : exit;
     exit = exit == 0 ? build(&a) : exit;
-    if (a.trouble != TROUBLE_NONE) {
-        app_cannot_serve(&a);
-    }
     if (exit != 0) {
+        app_cannot_serve(&a);
         return exit;
     }
     log_info(

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "replication/identity.h"
 #include "replication/stored_members.h"
 #include "server/app/first_start.h"
 #include "server/app/installation.h"
@@ -88,7 +89,47 @@ static bool has_page(const struct app *a)
             strcmp(node_text(a->file->value.data), NODE_HOME_DATA) == 0);
 }
 
-void app_cannot_serve(struct app *a)
+static void turn_to_page(struct app *a, enum trouble trouble, bool shows_page)
+{
+    if (a->admin != NULL) {
+        app_service_stop(a); /* no later start removes its service addresses */
+    }
+    first_start_again(
+        trouble,
+        !shows_page       ? NULL
+        : a->file == NULL ? ""
+                          : node_text(a->file->value.https.address));
+}
+
+static void wait_at_page(struct app *a, enum trouble trouble)
+{
+    log_error(
+        "cannot-serve",
+        "reason=\"%s\" next=\"%s. The node then starts by itself\"",
+        trouble_text(trouble),
+        trouble_remedy(trouble));
+    turn_to_page(a, trouble, true);
+}
+
+void app_note_start(struct app *a)
+{
+    struct identity id;
+
+    a->may_wait = has_page(a) && identity_read(NODE_HOME_DATA, &id) == 0 && id.is_formed;
+}
+
+/* Returns only if the disk is in order. It goes before any damage, since each way out writes. */
+static void wait_for_disk(struct app *a)
+{
+    const enum trouble trouble = has_page(a) ? first_start_check_disk() : TROUBLE_NONE;
+
+    if (trouble != TROUBLE_NONE) {
+        wait_at_page(a, trouble);
+    }
+}
+
+/* Returns only if the process is to exit. */
+static void give_up(struct app *a)
 {
     char step[STEP_MAX];
     const bool ends = a->trouble == TROUBLE_REMOVED && !installation_always_restarts();
@@ -106,14 +147,17 @@ void app_cannot_serve(struct app *a)
     if (!shows_page && (ends || a->trouble != TROUBLE_REMOVED)) {
         return;
     }
-    if (a->admin != NULL) {
-        app_service_stop(a); /* no later start removes its service addresses */
+    turn_to_page(a, a->trouble, shows_page);
+}
+
+void app_cannot_serve(struct app *a)
+{
+    wait_for_disk(a);
+    if (a->trouble != TROUBLE_NONE) {
+        give_up(a);
+    } else if (a->may_wait) {
+        wait_at_page(a, TROUBLE_START);
     }
-    first_start_again(
-        a->trouble,
-        !shows_page       ? NULL
-        : a->file == NULL ? ""
-                          : node_text(a->file->value.https.address));
 }
 
 void app_fatal(void *data, const char *reason)
@@ -123,9 +167,11 @@ void app_fatal(void *data, const char *reason)
 
     if (reason == replica_was_removed || reason == replica_has_other_dir) {
         a->trouble = reason == replica_was_removed ? TROUBLE_REMOVED : TROUBLE_IDENTITY;
-        app_cannot_serve(a);
+        give_up(a);
     } else if (reason == host_not_admitted && has_peers(a)) {
         log_error("cannot-serve", "reason=\"%s\" next=\"%s\"", reason, find_step(a, step));
+    } else {
+        wait_for_disk(a);
     }
     _exit(reason == replica_was_removed ? APP_REMOVED : APP_INTERNAL);
 }

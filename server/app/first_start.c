@@ -24,19 +24,36 @@
 #include "server/manage/admin/setup/waiting.h"
 #include "server/services/home/former_files.h"
 #include "server/services/pki/own_files.h"
+#include "storage/disk_budget.h"
+#include "storage/disk_free.h"
 
 enum {
     POLL_MS = 250,
     SETTLE_MS = 900, /* for the page's response, and for files that are copied with node.yaml */
     JOIN_AGAIN_MIN_MS = 5000,
     JOIN_AGAIN_MAX_MS = 5 * 60 * 1000,
+    START_AGAIN_MIN_MS = 1000, /* the pause grows, because each start logs a new link */
+    START_AGAIN_FACTOR = 4,
+    START_AGAIN_MAX_MS = 60 * 1000,
+    VISIT_MS = 5 * 60 * 1000,
 };
 
-/* Its value is "TROUBLE", or "TROUBLE,HTTPS" for a page. No file has it, so that every start
- * tries to serve first. */
+/* Its value is "TROUBLE+PAUSE_MS", and ",HTTPS" follows for a page. No file has it, so that every
+ * start tries to serve first. */
 #define TROUBLE_VARIABLE "LEASEHOLD_CANNOT_SERVE"
 
 enum { VARIABLE_MAX = 128 };
+
+static long start_pause_ms = START_AGAIN_MIN_MS; /* before the next start that nobody asks for */
+
+enum trouble first_start_check_disk(void)
+{
+    if (access(NODE_HOME_DATA, W_OK) != 0 && errno != ENOENT) {
+        return TROUBLE_READ_ONLY;
+    }
+    return disk_free_bytes(NODE_HOME_DATA) < disk_budget_of(0).reserve / 2 ? TROUBLE_DISK_FULL
+                                                                           : TROUBLE_NONE;
+}
 
 void first_start_again(enum trouble trouble, const char *https)
 {
@@ -45,8 +62,9 @@ void first_start_again(enum trouble trouble, const char *https)
     (void)snprintf(
         variable,
         sizeof variable,
-        TROUBLE_VARIABLE "=%s%s%s",
+        TROUBLE_VARIABLE "=%s+%ld%s%s",
         trouble_name(trouble),
+        start_pause_ms,
         https == NULL ? "" : ",",
         https == NULL ? "" : https);
     process_restart(variable);
@@ -61,7 +79,11 @@ static bool take_trouble(struct setup_page *ret_page)
 
     (void)snprintf(value, sizeof value, "%s", given == NULL ? "" : given);
     (void)unsetenv(TROUBLE_VARIABLE);
-    *ret_page = (struct setup_page){ .trouble = trouble_of(strsep(&https, ",")) };
+
+    char *pause = strsep(&https, ",");
+
+    *ret_page = (struct setup_page){ .trouble = trouble_of(strsep(&pause, "+")) };
+    start_pause_ms = pause == NULL ? START_AGAIN_MIN_MS : strtol(pause, NULL, 10);
     if (https != NULL) {
         (void)node_https_parse(https, &ret_page->listen, &ret_page->port);
     }
@@ -156,18 +178,35 @@ static const char *wait_for_config(struct ip4 address, const sigset_t *signals)
     return rest(signals, SETTLE_MS) ? path : NULL;
 }
 
+/* Returns whether a @trouble that may pass is worth another start, after @waited_ms. That start
+ * would end the session of a visitor. */
+static bool is_start_due(enum trouble trouble, int64_t waited_ms)
+{
+    if (trouble_remedy(trouble) == NULL) {
+        return false;
+    }
+    return (trouble != TROUBLE_START && first_start_check_disk() != trouble) ||
+           waited_ms >= (setup_had_visitor() ? VISIT_MS : start_pause_ms);
+}
+
 /* A token in the environment is not tried: only the owner gives up a node's data. Returns NULL if
  * the server is to stop. */
 static const char *wait_for_way_out(struct setup_page page, const sigset_t *signals)
 {
+    const int64_t began_ms = monotonic_ms();
+
     setup_offer_code();
     notify_ready();
-    while (setup_has_trouble() || setup_is_busy()) {
+    while (setup_is_busy() ||
+           (setup_has_trouble() && !is_start_due(page.trouble, monotonic_ms() - began_ms))) {
         page.address = ip4_is_any(page.listen) ? follow_host(page.address) : page.address;
         if (!rest(signals, POLL_MS)) {
             return NULL;
         }
     }
+    start_pause_ms = start_pause_ms < START_AGAIN_MAX_MS / START_AGAIN_FACTOR
+                         ? start_pause_ms * START_AGAIN_FACTOR
+                         : START_AGAIN_MAX_MS;
     return rest(signals, SETTLE_MS) ? NODE_HOME_FILE : NULL;
 }
 

@@ -18,4 +18,8 @@ const char *first_start_find_config(const char *given);
  * that is empty. With NULL there is no page, and the process only waits for a signal. */
 void first_start_again(enum trouble trouble, const char *https) __attribute__((__noreturn__));
 
+/* Returns TROUBLE_READ_ONLY or TROUBLE_DISK_FULL if that is the state of the home's disk, and
+ * otherwise TROUBLE_NONE. */
+enum trouble first_start_check_disk(void);
+
 #endif

@@ -101,6 +101,7 @@ struct app {
     const char *config_path;
     bool is_of_setup;     /* nobody has named that file, and it is the one in the home */
     enum trouble trouble; /* set by the step of the start that fails */
+    bool may_wait;        /* at the set-up page, if the start fails without one of those */
     struct node_file *file;
     struct own_address own_address;
     struct peer_https https; /* as advertised */
@@ -197,8 +198,8 @@ const char *app_watch_servers(struct app *a);
 /* worker_stacks.c: call it once, after libuv's workers have started. */
 void app_trim_worker_stacks(struct app *a);
 
-/* cannot_serve.c: sets a->may_wait, before the start has changed a file. A first start and a second
- * process end with their error, because whoever has started them is waiting for it. */
+/* cannot_serve.c: sets a->may_wait, before the start has changed a file. A first start ends with
+ * its error, because the set-up is waiting for it. */
 void app_note_start(struct app *a);
 
 /* Logs the next step after a start has failed. Returns only if the process is to exit. */

@@ -11,6 +11,9 @@ static const char *const names[] = {
     [TROUBLE_KEY] = "key",
     [TROUBLE_LOG] = "log",
     [TROUBLE_REMOVED] = "removed",
+    [TROUBLE_DISK_FULL] = "disk-full",
+    [TROUBLE_READ_ONLY] = "read-only",
+    [TROUBLE_START] = "start",
 };
 
 static const char *const texts[] = {
@@ -20,6 +23,15 @@ static const char *const texts[] = {
     [TROUBLE_KEY] = "its key, or its list of the members' keys, is damaged or missing",
     [TROUBLE_LOG] = "its log of leases is damaged, and it knows no other node with a copy",
     [TROUBLE_REMOVED] = "it was removed from its cluster",
+    [TROUBLE_DISK_FULL] = "its disk is full",
+    [TROUBLE_READ_ONLY] = "its disk is read-only, or its data directory belongs to another user",
+    [TROUBLE_START] = "its start has failed",
+};
+
+static const char *const remedies[] = {
+    [TROUBLE_DISK_FULL] = "free some space, but delete none of the node's files",
+    [TROUBLE_READ_ONLY] = "check the disk and mount it for writing, or correct the owner",
+    [TROUBLE_START] = "correct the error that its log shows before the event cannot-serve",
 };
 
 const char *trouble_name(enum trouble t)
@@ -40,4 +52,9 @@ enum trouble trouble_of(const char *name)
 const char *trouble_text(enum trouble t)
 {
     return texts[t];
+}
+
+const char *trouble_remedy(enum trouble t)
+{
+    return remedies[t];
 }

@@ -1,7 +1,7 @@
 #ifndef SERVER_CONFIG_TROUBLE_H
 #define SERVER_CONFIG_TROUBLE_H
 
-/* Why a node cannot serve, if no restart will change that. */
+/* Why a node cannot serve. */
 
 enum trouble {
     TROUBLE_NONE,
@@ -10,6 +10,9 @@ enum trouble {
     TROUBLE_KEY,
     TROUBLE_LOG,
     TROUBLE_REMOVED,
+    TROUBLE_DISK_FULL,
+    TROUBLE_READ_ONLY,
+    TROUBLE_START, /* any other failure of a start */
 };
 
 /* A word for the environment and the set-up page, and back. NULL and unknown words are none. */
@@ -18,5 +21,8 @@ enum trouble trouble_of(const char *name);
 
 /* A sentence for the log and that page. */
 const char *trouble_text(enum trouble t);
+
+/* Returns the owner's step if @t may pass without a change of the node's files, and else NULL. */
+const char *trouble_remedy(enum trouble t);
 
 #endif

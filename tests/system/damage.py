@@ -9,19 +9,24 @@ A single node shows that page after damage to the segments and snapshots of its 
 `identity` or node.yaml, and a member of a larger cluster after damage to node.key. The trials are kills, so a single node's
 database has every lease; after a power cut it may lack the last ones. A node that loses its loans three times within an
 hour gets no more spare addresses in that hour.
+
+Further trials start the node on a full or a read-only disk, with all its files sound or with one of them damaged. It must
+then show a page that names the disk, and delete no sound file. With the disk in order again, the trial goes on as above.
 """
 import argparse
 import collections
 import contextlib
+import os
 import pathlib
 import random
 import sqlite3
 import sys
 from concurrent.futures import ProcessPoolExecutor
 
+import faults
 from conftest import LEASEHOLD
 from first_start import Visitor, last_link
-from lab import LAN, PATIENCE_S, wait_for
+from lab import LAN, PATIENCE_S, run, wait_for
 from rawclient import ACK, REQUEST, RawClient
 from usual import UsualLab
 
@@ -29,6 +34,8 @@ PAGE = 4096
 HARMS = ("flip", "zero", "cut", "delete")
 NEED_OWNER = ("identity", "config/node.key", "config/node.yaml")
 FAMILIES = ("raft/open-*", "raft/0*", "raft/snapshot-*.meta", "raft/snapshot-*", "raft/metadata?", "backups/*.snapshot")
+DISKS = {"full": "its disk is full", "read-only": "its disk is read-only"}
+DISK_MB = 96
 STARTS_MAX = 4
 # The spare addresses of a run that has lost its log stay held for an hour, so many trials need a large pool.
 SUBNET = "192.168.64.0/18"
@@ -69,6 +76,33 @@ def files(node):
     return kinds
 
 
+@contextlib.contextmanager
+def bad_disk(node, disk):
+    if disk == "full":
+        faults.fill(data(node) / "filler")
+        yield
+        (data(node) / "filler").unlink()
+    else:
+        run("mount", "-o", "remount,ro", data(node))
+        yield
+        run("mount", "-o", "remount,rw", data(node))
+
+
+@contextlib.contextmanager
+def nothing_deleted(node, damaged_kind=""):
+    """A sound file may be renamed, and a small one replaced. A damaged database includes its WAL and its key."""
+    sound = {kind: paths for kind, paths in files(node).items() if kind != damaged_kind and kind != "filler"
+             and not (kind.startswith("leases.db") and damaged_kind.startswith("leases.db"))}
+    large = [path for kind in ("leases.db", "raft/0*", "raft/snapshot-*", "backups/*.snapshot") for path in sound.get(kind, [])]
+    with contextlib.ExitStack() as stack:
+        opened = {path: stack.enter_context(open(path, "rb")) for path in large}
+        yield
+        gone = [path for path, file in opened.items() if os.fstat(file.fileno()).st_nlink == 0]
+    gone += [path for kind, paths in sound.items() for path in paths
+             if kind in ("loans", "identity", "config/node.key", "config/node.yaml", "config/roster") and not path.exists()]
+    assert not gone, f"sound files were deleted: {gone}"
+
+
 def make_daily_backup(node):
     (data(node) / "backups").mkdir(exist_ok=True)
     (data(node) / "backups/backup").write_text("1 0 \n")  # the last one was long ago
@@ -77,7 +111,8 @@ def make_daily_backup(node):
 
 def could_serve_alone(node):
     """A node gets at most three sets of spare addresses within the hour for which the lost ones stay held."""
-    return (data(node) / "loans").exists() and (node.has_spares() or node.log_text().count("event=loans-lost") >= 3)
+    n_lost = sum(node.log_text().count(f"event={event} ") for event in ("loans-lost", "log-set-aside"))
+    return (data(node) / "loans").exists() and (node.has_spares() or n_lost >= 3)
 
 
 class Site(UsualLab):
@@ -91,7 +126,12 @@ class Site(UsualLab):
         self.start(SETTINGS)
         self.serve_new_client()
 
+    def mount_disks(self):
+        for node in self.nodes.values():
+            self.mount_ext4(str(data(node)), DISK_MB)
+
     def make(self):
+        self.mount_disks()
         self.begin()
         self.fill_log()
         for node in self.nodes.values():
@@ -159,7 +199,28 @@ class Site(UsualLab):
         owner.enter(code)
         return owner
 
-    def trial(self, node, kind, how, rng):
+    def names_disk(self, node, disk):
+        """Starts a node whenever it ends, until it has a page and names its disk: as the cause, or by an alert if it runs."""
+        before = len(node.log_text())
+
+        def look():
+            if not node.is_running():
+                node.start()
+            said = node.log_text()[before:]
+            is_named = f'event=cannot-serve reason="{DISKS[disk]}' in said or disk == "full" and "event=disk-nearly-full" in said
+            return is_named and Visitor(self.desk, node.address).ask("GET", "/")[0] == 200
+        assert wait_for(look, 2 * PATIENCE_S, 0.3), f"no page says that the disk is {disk}"
+
+    def disk_trial(self, node, disk):
+        """With sound files, the node comes back by itself."""
+        self.serve_new_client()
+        node.kill()
+        with bad_disk(node, disk), nothing_deleted(node):
+            self.names_disk(node, disk)
+        assert wait_for(self.is_whole, 3 * PATIENCE_S, 0.3), "the node does not come back"
+        return "page"
+
+    def trial(self, node, kind, how, rng, disk=None):
         """Returns "serves", "page" or "owner". Fails if the cluster does not come through."""
         if not files(node)[kind]:  # a start closes a segment
             node.kill()
@@ -170,6 +231,10 @@ class Site(UsualLab):
         path = rng.choice(files(node)[kind])
         kept = path.read_bytes()
         harm(path, how, rng)
+        if disk:
+            with bad_disk(node, disk), nothing_deleted(node, kind):
+                self.names_disk(node, disk)
+                node.kill()
         outcome = self.supervise(node)
         is_single = len(self.nodes) == 1
         assert outcome == "serves" or (outcome if is_single else kind in NEED_OWNER), f"the outcome is {outcome}"
@@ -186,23 +251,34 @@ class Site(UsualLab):
         return outcome or "owner"
 
 
-def run_share(program, n_nodes, seed, share, n_shares):
+def make_plan(kinds, seed, disks):
+    """Each harm to each kind of file on a sound disk, and one harm to each on a bad one."""
+    rng = random.Random(seed)
+    plan = [(kind, how, None) for kind in kinds for how in HARMS if "sound" in disks]
+    for disk in DISKS:
+        if disk in disks:
+            plan += [(kind, rng.choice(HARMS), disk) for kind in kinds] + [("(no file)", None, disk)]
+    return plan
+
+
+def run_share(program, n_nodes, seed, disks, share, n_shares):
     """Returns the outcome of each of its trials. A failed one gets a new cluster."""
     outcomes, plan = [], None
     while plan != []:
         with Site(program, nodes=n_nodes) as site:
             site.make()
             if plan is None:
-                plan = [(kind, how) for kind in sorted(files(site.nodes[1])) for how in HARMS][share::n_shares]
+                plan = make_plan(sorted(files(site.nodes[1])), seed, disks)[share::n_shares]
             while plan:
-                kind, how = plan.pop()
+                kind, how, disk = plan.pop()
                 rng = random.Random(f"{seed} {n_nodes} {kind} {how}")
                 node = site.nodes[rng.randint(1, n_nodes)]
                 try:
-                    outcomes.append((kind, n_nodes, site.trial(node, kind, how, rng)))
+                    outcome = site.trial(node, kind, how, rng, disk) if how else site.disk_trial(node, disk)
+                    outcomes.append((kind, n_nodes, outcome))
                 except AssertionError as error:
                     said = [line for line in node.log_text().splitlines() if " info " not in line][-8:]
-                    print(f"{how} {kind} on node {node.number} of {n_nodes}: {error}", *said, sep="\n", flush=True)
+                    print(f"{how} {kind}, disk {disk}, on node {node.number} of {n_nodes}: {error}", *said, sep="\n", flush=True)
                     outcomes.append((kind, n_nodes, "FAILED"))
                     break
     return outcomes
@@ -214,9 +290,10 @@ def main():
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 2, 3], help="the sizes of the clusters")
     parser.add_argument("--shares", type=int, default=2, help="clusters of each size, side by side")
+    parser.add_argument("--disks", nargs="+", choices=["sound", *DISKS], default=["sound", *DISKS])
     options = parser.parse_args()
     with ProcessPoolExecutor(len(options.nodes) * options.shares) as pool:
-        jobs = [pool.submit(run_share, options.leasehold, n, options.seed, share, options.shares)
+        jobs = [pool.submit(run_share, options.leasehold, n, options.seed, options.disks, share, options.shares)
                 for n in options.nodes for share in range(options.shares)]
         outcomes = [outcome for job in jobs for outcome in job.result()]
     for kind in sorted({outcome[0] for outcome in outcomes}):

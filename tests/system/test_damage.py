@@ -1,14 +1,17 @@
 """A node with a damaged file repairs itself, or shows the ways out. `tests/soak damage` has all trials, and this a sample."""
 import json
+import os
 import random
 import re
+import shutil
 import socket
 
 import pytest
 from conftest import LEASEHOLD
-from damage import Site, data, make_daily_backup
+from damage import Site, bad_disk, data, files, harm, make_daily_backup, nothing_deleted
 from first_start import Visitor
 from lab import PATIENCE_S, Inside, run, wait_for
+from pair import prepare
 
 
 @pytest.fixture(scope="module")
@@ -41,6 +44,40 @@ def sites():
 def test_a_trial(sites, n, number, kind, how, outcome):
     site = sites(n)
     assert site.trial(site.nodes[number], kind, how, random.Random(1)) == outcome
+
+
+def test_a_full_disk_is_no_damage(sites):
+    site = sites(1)
+    site.disk_trial(site.nodes[1], "full")
+
+
+def test_a_read_only_disk_has_a_page_even_without_the_key_for_it(sites):
+    site = sites(1)
+    assert site.trial(site.nodes[1], "config/web.key", "cut", random.Random(1), "read-only") == "serves"
+
+
+def test_any_other_failed_start_waits_at_the_page_and_is_tried_again(sites):
+    site = sites(1)
+    node = site.nodes[1]
+    node.kill()
+    with Inside(node.namespace), socket.create_server((node.address, 6767)):
+        assert site.supervise(node) == "page"
+    assert wait_for(site.is_whole, 2 * PATIENCE_S), node.log_text()[-3000:]
+
+
+def test_a_set_aside_database_stays_until_the_log_has_proved_sound(sites):
+    site = sites(1)
+    node = site.nodes[1]
+    node.kill()
+    snapshot, aside = max(files(node)["raft/snapshot-*"]), data(node) / "leases.db.damaged-1"
+    sound = snapshot.read_bytes()
+    harm(snapshot, "flip", random.Random(1))
+    with open(aside, "wb") as f:
+        os.posix_fallocate(f.fileno(), 0, shutil.disk_usage(data(node)).free - (10 << 20))
+    assert site.supervise(node) == "page" and aside.exists()
+    node.kill()
+    snapshot.write_bytes(sound)
+    assert site.supervise(node) == "serves" and not aside.exists()
 
 
 def test_a_node_serves_while_its_dashboard_cannot_start_and_its_partner_says_so(sites):
@@ -116,6 +153,33 @@ def test_the_last_of_a_pair_keeps_its_loans_without_its_key_and_its_backups_as_n
         daily = owner.step("host")["trouble"]["backups"][0]["name"]
         owner.step("restore", **owner.account(force=True, daily=daily))
         assert (data(node) / "backups" / daily.replace("-node2-", "-node1-")).exists()
+
+
+def test_the_last_of_a_pair_outlives_a_full_disk_and_names_a_damaged_log():
+    with Site(LEASEHOLD, nodes=2) as site:
+        site.mount_disks()
+        site.begin()
+        partner, node = site.nodes.values()
+        prepare(site, 2)
+        partner.kill()
+        node.wait_until(lambda status: not status["majority"])
+        with bad_disk(node, "full"), nothing_deleted(node):
+            site.serve_new_client()
+            node.kill()
+            site.names_disk(node, "full")
+        node.wait_until(lambda status: status.get("outage", {}).get("serves"), 2 * PATIENCE_S)
+        site.serve_known_client()
+        site.serve_new_client()
+
+        node.kill()
+        harm(files(node)["raft/0*"][0], "flip", random.Random(1))
+        node.start()
+        node.process.wait(PATIENCE_S)
+        node.start()
+        node.wait_until(lambda status: [a["kind"] for a in status["alerts"] if a["follows"] is None] == ["log-lost"], 2 * PATIENCE_S)
+        assert "loans-lost" not in node.log_text()
+        assert wait_for(lambda: "quorum" in node.ctl("recover", "--yes", check=False) and node.is_ready(), 2 * PATIENCE_S, 1)
+        site.serve_known_client()
 
 
 def test_a_single_node_whose_disk_is_not_mounted_doubts_the_copy_in_its_home(sites):

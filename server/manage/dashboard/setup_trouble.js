@@ -15,6 +15,7 @@ const START_PATIENCE_MS = 45000;
  * @typedef {object} Trouble
  * @property {string} kind
  * @property {string} cause
+ * @property {string} [remedy] what to do, if the node's files need no repair
  * @property {boolean} has_peers
  * @property {{ name: string, saved_ms: number }[]} backups the newest first
  */
@@ -95,6 +96,13 @@ export function backupChoice(trouble, upload) {
  * @param {{ join: () => void, restore: () => void, found: () => void }} show
  */
 export function showTrouble(trouble, address, show) {
+  const again = form({ verb: "Start it again as it is", doing: "The node is starting...",
+    work: () => startBy("again") });
+  if (trouble.remedy) {
+    screen("This node cannot serve", sentence(trouble.cause),
+      h("p", {}, sentence(trouble.remedy), " The node then starts by itself."), again);
+    return;
+  }
   const back = () => button("Back", () => showTrouble(trouble, address, show));
   const isRemoved = trouble.kind === "removed";
   const lacksFile = trouble.kind === "node-file";
@@ -117,6 +125,5 @@ export function showTrouble(trouble, address, show) {
     h("p", { class: "quiet" }, "Each way keeps the old files on the node's disk."),
     folded("Other ways",
       way("Start afresh", "It becomes a first node, without settings and leases.", show.found),
-      form({ verb: "Start it again as it is", doing: "The node is starting...",
-        work: () => startBy("again") })));
+      again));
 }

@@ -37,6 +37,7 @@ void setup_begin_waiting(const struct setup_page *page)
 
 void setup_end_waiting(void)
 {
+    trouble = TROUBLE_NONE;
     stage = DONE;
 }
 

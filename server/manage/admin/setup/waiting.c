@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/log.h"
@@ -14,6 +15,8 @@
 #include "server/manage/admin/setup/stage.h"
 #include "server/manage/admin/setup/step.h"
 #include "server/services/pki/web_files.h"
+
+#define RUN_DIR "/run/leasehold"
 
 struct setup_waiting {
     struct query_gate gate;
@@ -57,6 +60,22 @@ static bool check(const char *what, int error)
     return error == 0;
 }
 
+/* A disk that takes no new certificate must not keep the page from saying so. */
+static bool open_certificate(const struct setup_page *at)
+{
+    if (check(NODE_HOME_DIR, web_files_make(NODE_HOME_DIR, at->address, IP4_ANY)) &&
+        certificate_open(NODE_HOME_WEB_CERTIFICATE, NODE_HOME_WEB_KEY) == 0) {
+        return true;
+    }
+    if (trouble_remedy(at->trouble) == NULL) {
+        return false;
+    }
+    certificate_close();
+    (void)mkdir(RUN_DIR, 0755);
+    return check(RUN_DIR, web_files_make(RUN_DIR, at->address, IP4_ANY)) &&
+           certificate_open(RUN_DIR "/" WEB_FILE_CERTIFICATE, RUN_DIR "/" WEB_FILE_KEY) == 0;
+}
+
 static bool serve(struct setup_waiting *w, const struct setup_page *at)
 {
     static const struct node_https no_proxies;
@@ -72,8 +91,7 @@ static bool serve(struct setup_waiting *w, const struct setup_page *at)
 
     page.tokens = w->tokens;
     page.has_tls = true;
-    return check(NODE_HOME_DIR, web_files_make(NODE_HOME_DIR, at->address, IP4_ANY)) &&
-           certificate_open(NODE_HOME_WEB_CERTIFICATE, NODE_HOME_WEB_KEY) == 0 &&
+    return open_certificate(at) &&
            check("HTTPS", listen_on_address(at->listen, at->port, &page.listen_fd_take)) &&
            check("HTTPS", http_new(&w->https, &page)) &&
            check(NODE_FILE_SOCKET, listen_on(&path, &local.listen_fd_take)) &&

@@ -330,6 +330,14 @@ static int start(struct step *s)
 /* Steps that write take turns, also when two tabs are open. */
 static int run_alone(int (*run)(struct step *s), struct step *s)
 {
+    const char *remedy = trouble_remedy(s->trouble);
+
+    if (remedy != NULL) {
+        return run == start_again
+                   ? run(s)
+                   : ctl_fail(CTL_REFUSED, "%s; next step: %s", trouble_text(s->trouble), remedy);
+    }
+
     const int lock = open(NODE_HOME_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
     if (lock < 0) {

@@ -77,11 +77,13 @@ json_t *way_out_describe(enum trouble trouble)
         (void)rotation_visit(&daily, list_backup, backups);
     }
     return json_pack(
-        "{s:s, s:s, s:b, s:o}",
+        "{s:s, s:s, s:s*, s:b, s:o}",
         "kind",
         trouble_name(trouble),
         "cause",
         trouble_text(trouble),
+        "remedy",
+        trouble_remedy(trouble),
         "has_peers",
         !peers.is_alone || trouble == TROUBLE_REMOVED,
         "backups",
