@@ -189,3 +189,10 @@ def test_the_backup_of_every_release_can_be_reverted_to(node):
         assert done["counts"]["skip"] == 0 and all(entered(node)[:2]), (file, done["changes"])
         again = send(node, "POST", f"{REVERT}?dry-run=yes", file.read_bytes())
         assert (again["counts"], again["settings"]) == (NOTHING, None)
+
+
+def test_the_backup_of_another_cluster_of_the_same_name_gets_a_warning(node, tmp_path):
+    own = node.ctl("snapshot", "revert", str(save(node, tmp_path / "own")), "--dry-run")
+    foreign = node.ctl("snapshot", "revert", f"{ROOT}/tests/samples/space_after.snapshot", "--dry-run")
+    assert own.split(",")[0] == foreign.split(",")[0] == "a backup of the cluster lab"
+    assert "another cluster" in foreign and "another cluster" not in own

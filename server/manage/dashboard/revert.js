@@ -21,6 +21,7 @@ import { capital, count, exact, plural, sentence } from "./words.js";
  * @typedef {object} Plan
  * @property {number} plan
  * @property {string} cluster
+ * @property {boolean} foreign
  * @property {string} saved_at
  * @property {string | null} settings
  * @property {object} review
@@ -67,12 +68,14 @@ function lists({ counts, changes }) {
 }
 
 /** @param {Plan} plan */
-function origin({ cluster, saved_at: at }) {
+function origin({ cluster, foreign, saved_at: at }) {
   return [
     h("p", { tabindex: -1, autofocus: true },
       "The backup is of ", h("b", {}, exact(at)), ". Leases, accounts and tokens stay."),
     cluster !== state.status.cluster && h("p", { class: "alarm" },
       "It is of another cluster: ", h("span", { translate: "no" }, cluster), "."),
+    cluster === state.status.cluster && foreign && h("p", { class: "alarm" },
+      "It is of another cluster of the same name, or older than the restore of this one."),
   ];
 }
 

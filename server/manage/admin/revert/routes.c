@@ -104,23 +104,59 @@ static json_t *review(struct revert *r)
     return json;
 }
 
+/* Names are often the same, so this goes by the ids of this cluster and of those that its
+ * recoveries have replaced. A restore keeps no such id. */
+static bool compare_cluster(struct call *call, const struct admin_sources *sources)
+{
+    const struct lineage *l = store_lineage(sources->store);
+    bool is_own = call->id == store_cluster_id(sources->store);
+
+    for (unsigned i = 0; i < l->n_recoveries; i++) {
+        is_own = is_own || call->id == l->recoveries[i].replaced_id;
+    }
+    call->id = is_own ? 0 : call->id;
+    return false;
+}
+
+static bool check_origin(struct revert *r, const struct store_image *head, bool *ret_is_foreign)
+{
+    static const struct call_task task = { compare_cluster, NULL };
+    struct call *call = call_new(CALL_READ);
+
+    if (call != NULL) {
+        call->task = &task;
+        call->id = head->cluster_id;
+    }
+    call = handler_call(&r->request, call, CALL_WAIT_MS, r->answer);
+    if (call == NULL) {
+        return false;
+    }
+    *ret_is_foreign = call->id != 0;
+    (void)call_free(call);
+    return true;
+}
+
 static void carry_out(struct revert *r, const struct store_image *head, bool is_dry_run)
 {
     const uint64_t plan = revert_hash(r);
     char saved_at[INSTANT_TEXT_MAX], comment[COMMENT_MAX];
-    json_t *forecast = review(r); /* it also refuses what would fail halfway */
+    bool is_foreign = false;
+    /* The review also refuses what would fail halfway. */
+    json_t *forecast = check_origin(r, head, &is_foreign) ? review(r) : NULL;
 
     (void)instant_format(head->shown_time, saved_at);
     (void)snprintf(comment, sizeof comment, "back to the backup of %s", saved_at);
     if (forecast != NULL && (is_dry_run || revert_apply(r, comment))) {
         json_t *json = json_pack(
-            "{s:b, s:I, s:o, s:s, s:o, s:O}",
+            "{s:b, s:I, s:o, s:b, s:s, s:o, s:O}",
             "dry_run",
             is_dry_run,
             "plan",
             (json_int_t)plan,
             "cluster",
             rows_text(head->cluster),
+            "foreign",
+            is_foreign,
             "saved_at",
             saved_at,
             "settings",

@@ -75,6 +75,9 @@ static void print_plan(const struct ctl_line *line, const json_t *plan)
 
     print_value("a backup of the cluster ", json_object_get(plan, "cluster"));
     (void)printf(", of %s\n", table_time(member_text(plan, "saved_at"), true, time));
+    if (member_is_true(plan, "foreign")) {
+        (void)puts("warning: it is of another cluster, or older than the restore of this one");
+    }
     if (json_is_string(json_object_get(plan, "settings"))) {
         ctl_print_difference(line, member_text(plan, "settings"), line->arguments[0]);
     }
