@@ -6,7 +6,7 @@
 /* Returns the cluster time at which the current settings were applied. */
 struct instant store_settings_since(const struct store *s);
 
-/* Returns the malloc()ed text of the current settings; NULL if there are none, or after an error. */
+/* Returns the malloc()ed text of the current settings; NULL without any, or after an error. */
 char *store_settings_source(struct store *s);
 
 #endif

@@ -31,7 +31,7 @@ struct raft_disk_options {
         struct raft_io_send *request,
         const struct raft_message *message,
         raft_io_send_cb sent);
-    /* All entries have been read without an error. @snapshot is unchecked, or empty. May be NULL. */
+    /* All entries were read without an error. @snapshot is unchecked, or empty. May be NULL. */
     void (*loaded)(void *data, struct bytes snapshot);
 };
 

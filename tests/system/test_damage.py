@@ -176,7 +176,8 @@ def test_the_last_of_a_pair_outlives_a_full_disk_and_names_a_damaged_log():
         node.start()
         node.process.wait(PATIENCE_S)
         node.start()
-        node.wait_until(lambda status: [a["kind"] for a in status["alerts"] if a["follows"] is None] == ["log-lost"], 2 * PATIENCE_S)
+        node.wait_until(lambda status: [a["kind"] for a in status["alerts"] if a["follows"] is None] == ["log-lost"],
+                        2 * PATIENCE_S)
         assert "loans-lost" not in node.log_text()
         assert wait_for(lambda: "quorum" in node.ctl("recover", "--yes", check=False) and node.is_ready(), 2 * PATIENCE_S, 1)
         site.serve_known_client()

@@ -76,8 +76,8 @@ def invite_on_terminal(machine, answer):
 
 def test_the_command_replaces_one_node_and_then_the_other(office):
     first, second = pair(office)
-    first.sh(r"leasehold settings show | sed -E 's/^( *)- name: .*/&\n\1  delay-threshold: [{node: 2, value: 1s}] # backup/' >new.yaml;"
-             "leasehold settings apply new.yaml")
+    first.sh(r"leasehold settings show | sed -E 's/^( *)- name: .*/&\n\1  delay-threshold: [{node: 2, value: 1s}] # backup/'"
+             " >new.yaml; leasehold settings apply new.yaml")
     settings = first.sh("leasehold settings show")
     assert "{node: 2, value: 1s}" in settings
     guest = loan_after_death(office, second, first)
