@@ -5,7 +5,7 @@ import json
 import https
 import pytest
 from commands import ctl, do
-from conftest import ask_for_text, usual_lab
+from conftest import ask_for_text, offline_ca_lab, usual_lab
 from rawclient import RawClient
 from versions import OLDER
 
@@ -246,7 +246,7 @@ def test_make_static_keeps_what_the_client_has(lab, node):
 
 @pytest.mark.parametrize("level", [4, 7])
 def test_every_path_works_before_an_upgrade_is_finished(level, tmp_path):
-    with usual_lab(1) as lab:
+    with offline_ca_lab(1) as lab:
         node = lab.nodes[1]
         node.program, node.environment["OLDER_LEVEL"] = OLDER, str(level)
         lab.start("networks:\n- {name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.8-192.168.77.9}]}]}\n")
