@@ -32,6 +32,9 @@
  *   (`event=signed-in`, `subject`).
  * - A provider that hangs or sends garbage: A step gets 10 seconds. Responses and waiting sign-ins
  *   are limited (LIMITS.md). DHCP, links and tokens are not affected.
+ *
+ * The provider's keys are fetched for each sign-in, which costs a few requests per person and day.
+ * In return, a withdrawn key stops counting at once, and their rotation needs no code.
  */
 
 enum { LOG_BURST = 100, LOG_INTERVAL_MS = 1000 };
