@@ -20,9 +20,6 @@
  *   because that server may have come back with an older copy of the zone.
  * - A broken key file raises an alert, and stops no node. A leader without the key sends nothing,
  *   because an unsigned update would fail with a misleading error.
- *
- * A pending removal finds its former server in the stored versions of the settings, so it needs no
- * row of its own.
  */
 
 enum {
