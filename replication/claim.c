@@ -21,6 +21,9 @@
  * the moment. Searching the other nodes' shares from different ends would still offer the last
  * addresses twice. A claim does not name its client, so if several nodes answer a returning client,
  * only one offers it its previous address.
+ *
+ * A witness makes no offers, but keeps its share, so that all nodes agree on the shares. The
+ * servers claim the addresses of that share from each other.
  */
 enum {
     GONE_MS = 3000,   /* twice as long as a node keeps serving without quorum */

@@ -8,7 +8,7 @@
  * A member is judged by its progress too, because a path MTU black hole passes status messages but
  * not log entries. The size of the lag does not reveal this: a busy node is briefly thousands of
  * entries behind, and a stuck one may be forty behind for ever. So a member is stalled when it
- * misses a moving target for ten seconds.
+ * misses a moving target for ten seconds. The usual word for such a member is "lagging".
  *
  * A node that returns counts as serving again after half a second, and this delay doubles with each
  * further failure within ten minutes.

@@ -17,7 +17,8 @@
  * The offset is changed when the clocks have disagreed with it for five seconds. Clocks that NTP
  * synchronises take precedence; if there are none, the lower median of a majority counts. A new
  * leader does not wait if it finds wall time more than two seconds behind the clocks. Its first
- * entry then begins with a SetWall, so that no command is dated too early.
+ * entry then begins with a SetWall, so that no command is dated too early. That offset is
+ * unconfirmed, and so ends no lease.
  *
  * The leader records a confirmation within a minute of a node's first entry, and of any command
  * other than PutNode and TendHolds. At other times it checks the offset but records nothing, since

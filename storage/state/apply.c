@@ -27,7 +27,8 @@
  * a reservation that was made by command.
  *
  * A command that was already applied yields REPEATED, or DONE if the state is what it would have
- * produced. So a command that is resent after a leader change still gets its result.
+ * produced. So a command that is resent after a leader change still gets its result. Apply never
+ * yields TIMEOUT or OVERLOADED: these outcomes are local to a node, and are never in the log.
  */
 
 /* Records the event of a settings change, with author and comment escaped. */

@@ -25,7 +25,7 @@
  * one counts.
  *
  * A reservation of either kind can be global. It is then the client's reservation wherever the
- * client has no other, and owns its name in every zone.
+ * client has no other, and owns its name in every zone. Other servers call it a global host.
  */
 
 static const struct operator_reservation *find_reservation(

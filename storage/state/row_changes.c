@@ -9,7 +9,8 @@
 #include "storage/store6.h"
 
 /*
- * Applies a change set of reservations (row_changes.h).
+ * Applies a change set of reservations (row_changes.h). It is a transaction: its changes, perhaps
+ * with new settings, are one log entry.
  *
  * Each change of a change set is recorded as an event with its former value. For these events, the
  * set also lists the edits of the settings' reservations, if the entry has room for them.
