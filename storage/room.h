@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 /*
- * The room for the rows that clients make, and its division (docs/LIMITS.md, Floods). Pure, except
+ * The room for the rows that clients make, and its division (docs/LIMITS.md). Pure, except
  * that two functions read a store.
  *
  * Clients choose how long their rows are, so all is counted in bytes: a row's texts and
