@@ -70,7 +70,7 @@ def files(node):
     kinds = collections.defaultdict(list)
     for path in sorted(data(node).rglob("*")):
         name = path.relative_to(data(node))
-        if path.is_file() and "damaged" not in str(name) and "replaced-" not in str(name):
+        if path.is_file() and "damaged" not in str(name) and "replaced-" not in str(name) and path.suffix != ".new":
             kinds[next((family for family in FAMILIES if name.match(family)), str(name))].append(path)
     kinds["raft/open-*"] = [path for path in kinds["raft/open-*"] if any(path.read_bytes()[:8])]
     return kinds
