@@ -217,6 +217,8 @@ class Site(UsualLab):
         node.kill()
         with bad_disk(node, disk), nothing_deleted(node):
             self.names_disk(node, disk)
+        if disk == "read-only":  # its private mount has a copy of that flag
+            run("nsenter", "--mount", "-t", str(node.process.pid), "mount", "-o", "remount,bind,rw", "/var/lib/leasehold")
         assert wait_for(self.is_whole, 3 * PATIENCE_S, 0.3), "the node does not come back"
         return "page"
 
