@@ -130,7 +130,10 @@ static void believe(struct client *c, struct ip4 address, int64_t until)
     if (address.value == SIM_RESERVED && c->number != 1) {
         world_fail(c->world, "client %u was given another one's reserved address", c->number);
     }
-    if (other != NULL) {
+    if (other != NULL && other->has_missed_probe && lone_has_replaced_host(address)) {
+        /* PROTOCOL.md, "Not covered": the probe of a handover does not cross a cut. */
+        (void)client_drop_exposed(lan_client(lan_of(c), other->number), address);
+    } else if (other != NULL) {
         world_fail(
             c->world,
             "address %s twice: client %u until %lld, client %u until %lld",
@@ -452,6 +455,7 @@ void client_reply(struct client *c, const struct client_reply *r)
             (c->state == SELECTING && message_has(m, OPTION_RAPID_COMMIT))) {
             check_ack(c->world->check, r->node, r->is_covered, m);
             c->is_exposed = r->alone_at != 0;
+            c->has_missed_probe = false;
             serve_count_lease(r->node, r->alone_at);
             on_ack(c, m);
         }

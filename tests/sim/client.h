@@ -39,6 +39,7 @@ struct client {
     struct ip4 address, server_id;
     bool has_belief;
     bool is_exposed;       /* to a handover; see kept.h */
+    bool has_missed_probe; /* of its address since its last ACK, because of a cut */
     unsigned mac_then;     /* `mac` at the time it got the address */
     int64_t until, t1, t2; /* of the lease that it believes in */
     struct ip4 kept;       /* must get this back after a change of MAC address */

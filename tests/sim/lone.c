@@ -33,6 +33,8 @@ static struct {
 static bool is_touched[LAN_CLIENTS_MAX + 1]; /* clients that have had a reservation */
 static int64_t known_at[N_RESERVED + 1];     /* when a node last had the reservation, or was down */
 
+static bool is_replaced[N_RESERVED + 1]; /* reservations that went from host to host */
+
 static struct lone_counts {
     unsigned rounds, restarts, images, moves, moves_meanwhile;
 } counts;
@@ -69,6 +71,7 @@ static void reserve(struct world *w, struct node *n, unsigned id)
     arena_init(&arena);
     world_trace(w, "the operator reserves %u for client %u", r.address.value & 0xff, client);
     is_touched[client] = true;
+    is_replaced[id] = old != NULL;
     require(reservation_encode(&r, &arena, &c.put_reservation.reservation) == 0);
     node_propose(n, &c);
     arena_deinit(&arena);
@@ -93,6 +96,7 @@ static void swap(struct world *w, struct node *n, unsigned id, unsigned other)
 
     arena_init(&arena);
     world_trace(w, "the operator swaps the reservations %u and %u", id, other);
+    is_replaced[id] = is_replaced[other] = true;
     for (unsigned i = 0; i < 2; i++) {
         const struct operator_reservation *row = find(n, i == 0 ? other : id);
         struct reservation r = find(n, i == 0 ? id : other)->value;
@@ -274,6 +278,7 @@ void lone_begin(struct world *w)
     is_over = false;
     memset(&play, 0, sizeof play);
     memset(is_touched, 0, sizeof is_touched);
+    memset(is_replaced, 0, sizeof is_replaced);
     memset(known_at, 0, sizeof known_at);
     counts = (struct lone_counts){ 0 };
     w->run_ms = RUN_MS;
@@ -290,6 +295,13 @@ void lone_end(void)
 bool lone_explains(const struct client *c)
 {
     return is_on && is_touched[c->number];
+}
+
+bool lone_has_replaced_host(struct ip4 address)
+{
+    const uint32_t id = address.value - SIM_RESERVED;
+
+    return is_on && id <= N_RESERVED && is_replaced[id];
 }
 
 void lone_check_reply(const struct world *w, unsigned node, struct bytes reply)

@@ -16,6 +16,9 @@ void lone_end(void); /* no more rounds; the operator removes the reservations */
 /* Returns true if a reservation may be the reason why client @c gets a NAK. */
 bool lone_explains(const struct client *c);
 
+/* Returns true if the reservation of @address has gone from one host straight to another. */
+bool lone_has_replaced_host(struct ip4 address);
+
 /* Fails the run if @node offers or grants an address in @reply, and has been alone since its
  * start. */
 void lone_check_reply(const struct world *w, unsigned node, struct bytes reply);
