@@ -47,7 +47,6 @@ bool query4_read(const struct message *m, struct query4 *ret_q)
                    .ciaddr = h->ciaddr,
                    .giaddr = h->giaddr },
         .reply_max = (uint16_t)(accepted < QUERY4_REPLY_MAX ? accepted : QUERY4_REPLY_MAX),
-        .has_list = list.n > 0,
     };
     for (size_t i = 0; i < list.n; i++) {
         ret_q->listed[list.at[i] / 8] |= (uint8_t)(1U << list.at[i] % 8);
@@ -86,34 +85,23 @@ static void put_addresses(struct writer *w, const struct query4_reply *r, size_t
     put_if_room(w, OPTION_ASSOCIATED_IP, writer_done(&list), kept);
 }
 
-static bool wants(const struct query4 *q, uint8_t code)
-{
-    return !q->has_list || query4_lists(q, code);
-}
-
-/* Option 55 selects among the options (RFC 4388 6.4.2). The lease time, the time since the last
- * renewal, the addresses and the key are sent anyway. Option 82 comes last (RFC 3046 2.1), and
- * always fits. */
+/* Option 55 (RFC 4388 6.4.2) only adds options, because a requestor may rely on one that it does
+ * not list. Option 82 comes last (RFC 3046 2.1), and always fits. */
 static void put_lease(struct writer *w, const struct query4 *q, const struct query4_reply *r)
 {
-    const bool has_agent_info = wants(q, OPTION_AGENT_INFO) || q->key == QUERY4_BY_REMOTE_ID;
-    const size_t kept = has_agent_info ? message_option_size(r->agent_info.n) : 0;
+    const size_t kept = message_option_size(r->agent_info.n);
 
     message_build_u32(w, OPTION_LEASE_TIME, r->lease.value);
-    if (r->t1.value > 0 && wants(q, OPTION_RENEWAL_TIME)) {
+    if (r->t1.value > 0) {
         message_build_u32(w, OPTION_RENEWAL_TIME, r->t1.value);
     }
-    if (r->t2.value > 0 && wants(q, OPTION_REBINDING_TIME)) {
+    if (r->t2.value > 0) {
         message_build_u32(w, OPTION_REBINDING_TIME, r->t2.value);
     }
     message_build_u32(w, OPTION_CLIENT_LAST_TRANSACTION_TIME, r->since_renewal.value);
     put_addresses(w, r, kept);
-    if (wants(q, OPTION_CLIENT_IDENTIFIER) || q->key == QUERY4_BY_CLIENT_ID) {
-        put_if_room(w, OPTION_CLIENT_IDENTIFIER, r->client_id, kept);
-    }
-    if (wants(q, OPTION_VENDOR_CLASS)) {
-        put_if_room(w, OPTION_VENDOR_CLASS, r->vendor_class, kept);
-    }
+    put_if_room(w, OPTION_CLIENT_IDENTIFIER, r->client_id, kept);
+    put_if_room(w, OPTION_VENDOR_CLASS, r->vendor_class, kept);
     if (query4_lists(q, OPTION_HOST_NAME)) {
         put_if_room(w, OPTION_HOST_NAME, r->hostname, kept);
     }
@@ -121,9 +109,7 @@ static void put_lease(struct writer *w, const struct query4 *q, const struct que
         sizeof(uint32_t) <= room_of(w, kept)) {
         message_build_address(w, OPTION_SUBNET_MASK, r->mask);
     }
-    if (has_agent_info) {
-        put_if_room(w, OPTION_AGENT_INFO, r->agent_info, 0);
-    }
+    put_if_room(w, OPTION_AGENT_INFO, r->agent_info, 0);
 }
 
 /* A reply without a lease repeats a key that is not in the header. */

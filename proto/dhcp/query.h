@@ -30,8 +30,7 @@ struct query4 {
     enum query4_key key;
     struct message_header header;        /* without sname and file; giaddr is the requestor */
     uint16_t reply_max;                  /* the longest reply that the requestor accepts */
-    bool has_list;                       /* it has a parameter request list (option 55) */
-    uint8_t listed[(UINT8_MAX + 1) / 8]; /* a bit for each code in that list */
+    uint8_t listed[(UINT8_MAX + 1) / 8]; /* a bit for each code in its option 55 */
     uint8_t n_id;
     uint8_t id[UINT8_MAX]; /* the client identifier, MAC address or remote ID */
 };

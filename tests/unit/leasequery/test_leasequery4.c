@@ -185,7 +185,7 @@ TEST(rule_77_a_reply_keeps_to_its_size_and_a_large_table_is_read_in_steps)
 
 #define LISTING(codes) .code = OPTION_PARAMETER_LIST, .value = bytes_of(codes, sizeof codes - 1)
 
-TEST(rule_77_option_55_selects_the_options)
+TEST(rule_77_option_55_adds_options_and_removes_none)
 {
     struct lease l = lease_of(1, 1, SWITCH_A);
 
@@ -204,14 +204,16 @@ TEST(rule_77_option_55_selects_the_options)
     assert_true(bytes_equal(message_option(&reply, OPTION_HOST_NAME), l.hostname));
     assert_true(bytes_equal(message_option(&reply, OPTION_CLIENT_IDENTIFIER), l.client_key));
     assert_true(message_has(&reply, OPTION_REBINDING_TIME));
-    assert_false(message_has(&reply, OPTION_RENEWAL_TIME));
-    assert_false(message_has(&reply, OPTION_VENDOR_CLASS));
-    assert_false(message_has(&reply, OPTION_AGENT_INFO));
+    assert_true(message_has(&reply, OPTION_RENEWAL_TIME));
+    assert_true(message_has(&reply, OPTION_VENDOR_CLASS));
+    assert_true(bytes_equal(message_option(&reply, OPTION_AGENT_INFO), SWITCH_A));
 
     assert_int_equal(ASK(.client = 1, LISTING("\x52")), QUERY4_ACTIVE);
     assert_true(bytes_equal(message_option(&reply, OPTION_AGENT_INFO), SWITCH_A));
     assert_true(message_has(&reply, OPTION_LEASE_TIME));
+    assert_true(message_has(&reply, OPTION_REBINDING_TIME));
     assert_true(message_has(&reply, OPTION_ASSOCIATED_IP));
+    assert_false(message_has(&reply, OPTION_SUBNET_MASK));
 }
 
 TEST(rule_79_no_reply_goes_to_all_hosts_of_a_subnet)
@@ -289,7 +291,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(rule_77_each_key_finds_the_latest_lease_and_lists_the_others),
         CASE(rule_77_a_reply_keeps_to_its_size_and_a_large_table_is_read_in_steps),
-        CASE(rule_77_option_55_selects_the_options),
+        CASE(rule_77_option_55_adds_options_and_removes_none),
         CASE(rule_79_no_reply_goes_to_all_hosts_of_a_subnet),
         CASE(rule_78_spare_addresses_and_holds_are_no_leases),
         CASE(rule_78_a_lease_outlasts_its_expiry_only_if_a_node_may_have_renewed_it),
