@@ -36,7 +36,7 @@ int lock_holder_descriptor(const char *path)
     return -1;
 }
 
-/* A child process of this node runs an operator's query, which ends within seconds. */
+/* A child process of this node runs an operator's query, which the node itself ends in time. */
 static bool is_own_child(pid_t pid)
 {
     siginfo_t info;

@@ -1,5 +1,7 @@
 """Other programs open a node's database: none keeps it from its clients, and none fills its disk."""
 import os
+import re
+import shutil
 import sqlite3
 import subprocess
 import sys
@@ -107,3 +109,31 @@ def test_a_reader_without_an_end_is_named_and_the_disk_does_not_fill(lab):
     assert not [f for f in os.listdir(os.path.dirname(wal)) if "damaged" in f], "it was sound, and is not kept"
     assert wait_for(lambda: node.sql("select address from active_leases") == [(given.yiaddr,)])
     holder.end()
+
+
+ENDLESS = "with recursive r(n) as (select count(*) from nodes union all select n + 1 from r) select {} from r"
+
+
+@pytest.mark.parametrize("columns, code, reason", [
+    ("printf('%.*c', 10000, 'x')", 3, "the node needed the disk space"),
+    ("count(*)", 1, "the node's disk fills up while it runs")], ids=["unread", "before_its_first_row"])
+def test_an_export_ends_before_it_fills_the_disk(lab, columns, code, reason):
+    node = lab.nodes[1]
+    folder = os.path.dirname(node.database)
+    with open(os.path.join(folder, "ballast"), "w") as f:
+        os.posix_fallocate(f.fileno(), 0, shutil.disk_usage(folder).free - (40 << 20))
+    with subprocess.Popen([LEASEHOLD, "sql", ENDLESS.format(columns), "--format", "csv", "--socket", node.socket],
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as export:
+        try:
+            for n in range(WRITES_MAX):
+                write_much(lab, n)
+                assert "event=disk-nearly-full" not in node.log_text()
+                if "event=export-ended" in node.log_text():
+                    break
+            assert int(re.search(r"export-ended wal_bytes=(\d+)", node.log_text())[1]) > 8 << 20, "it was ended too soon"
+            said = export.communicate(timeout=PATIENCE_S)[1]
+        finally:
+            export.kill()
+    assert reason in said and export.returncode == code
+    assert RawClient(lab, lab.add_client("new", "02:00:00:00:aa:04")).obtain()
+    assert "event=database-held" not in node.log_text()

@@ -3,18 +3,27 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/err.h"
+#include "base/log.h"
 #include "base/own.h"
 #include "server/manage/admin/common/handler.h"
 #include "server/manage/admin/leases/lent_overlay.h"
 #include "server/manage/admin/sql/sql_process_ipc.h"
+#include "storage/disk_free.h"
 
-enum { BLOCK_SIZE = 64 * 1024 };
+enum {
+    BLOCK_SIZE = 64 * 1024,
+    WAL_CHECK_MS = 50,
+    WAL_SHARE_DIVISOR = 4, /* a node serves until half of its reserve is used */
+    WAL_BYTES_MAX = 1 << 30,
+};
 
 struct sql_export {
     struct sql_process_config child; /* its stop_fd is this export's own */
@@ -26,16 +35,69 @@ struct sql_export {
     pthread_t keeper;
     bool has_keeper;
     int outcome; /* of sql_process_wait(), once the keeper is joined */
+    bool is_cut; /* by watch_wal(); valid like the outcome */
     char first;  /* the first octet of the body */
 };
+
+static uint64_t file_bytes(const char *path)
+{
+    struct stat about;
+
+    return stat(path, &about) == 0 ? (uint64_t)about.st_size : 0;
+}
+
+/* The child's transaction keeps the WAL from restarting, and the node's check for such readers
+ * passes over its own children. So this thread stops the child if the WAL file grows beyond a share
+ * of the space that it has. It ends when `stop_fd` is readable. */
+static void *watch_wal(void *data)
+{
+    struct sql_export *e = data;
+    struct pollfd stop = { e->child.stop_fd, POLLIN, 0 };
+    char path[sizeof e->input->database + sizeof "-wal"];
+
+    (void)snprintf(path, sizeof path, "%s-wal", e->input->database);
+
+    uint64_t before = file_bytes(path);
+
+    while (poll(&stop, 1, WAL_CHECK_MS) <= 0) {
+        const uint64_t n = file_bytes(path);
+
+        if (n > before &&
+            (n > WAL_BYTES_MAX || n > (n + disk_free_bytes(path)) / WAL_SHARE_DIVISOR)) {
+            e->is_cut = true;
+            (void)eventfd_write(stop.fd, 1);
+            log_warning(
+                "export-ended",
+                "wal_bytes=%llu next=\"ask for less, read faster, or free some disk space\"",
+                (unsigned long long)n);
+        }
+        before = n;
+    }
+    return NULL;
+}
+
+static int run_watched(struct sql_export *e)
+{
+    pthread_t watcher;
+
+    if (pthread_create(&watcher, NULL, watch_wal, e) != 0) {
+        return ERR_NOMEM;
+    }
+
+    const int r =
+        sql_process_wait(&e->child, bytes_of(e->input, e->n_input), SQL_EXPORT_MS, e->pipe[1]);
+
+    (void)eventfd_write(e->child.stop_fd, 1);
+    (void)pthread_join(watcher, NULL);
+    return r;
+}
 
 /* A thread of its own ends the child in time, also while the reader takes nothing. */
 static void *keep_child(void *data)
 {
     struct sql_export *e = data;
 
-    e->outcome =
-        sql_process_wait(&e->child, bytes_of(e->input, e->n_input), SQL_EXPORT_MS, e->pipe[1]);
+    e->outcome = run_watched(e);
     query_gate_leave(e->child.exports);
     (void)close(e->pipe[1]);
     return NULL;
@@ -119,6 +181,14 @@ static int await_body(struct sql_export *e, char error[QUERY_ERROR_MAX])
         return response.outcome;
     }
     end_child(e);
+    if (e->is_cut) {
+        (void)snprintf(
+            error,
+            QUERY_ERROR_MAX,
+            "the query was ended, because the node's disk fills up while it runs; ask for less, "
+            "or free some disk space");
+        return QUERY_TOO_LARGE;
+    }
     return n == 0 && e->outcome != 0 ? e->outcome : ERR_IO;
 }
 

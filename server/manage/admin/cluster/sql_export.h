@@ -9,9 +9,10 @@
  * The SQL child process writes the body into a pipe, and the connection's thread copies it from
  * there. The body is one JSON object, so one that breaks off cannot be parsed. An export lasts as
  * long as its reader takes. So it stays outside the gate of the other queries, and has its own.
+ * It is ended early if the WAL, which it pins, would take the disk space that DHCP needs.
  */
 enum {
-    SQL_EXPORT_MS = 60000,     /* the time limit; until then a reader may pin SQLite's WAL */
+    SQL_EXPORT_MS = 60000,     /* the time limit */
     SQL_EXPORT_WAIT_MS = 2000, /* for another export to end */
 };
 

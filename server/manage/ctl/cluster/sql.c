@@ -68,7 +68,8 @@ static int conclude(struct sql_rows *rows, uint64_t limit, bool is_export)
         exit = ctl_fail(
             CTL_UNREACHABLE,
             "the result is incomplete: it broke off after %zu rows. The query's minute is over, "
-            "memory has run out, or the node has stopped",
+            "the node needed the disk space (event=export-ended in its log), memory has run out, "
+            "or the node has stopped",
             rows->n_rows);
     } else if (member_is_true(response, "truncated")) {
         exit = report_truncated(response, rows->n_rows, limit, is_export);
