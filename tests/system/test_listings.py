@@ -1,8 +1,11 @@
 """A listing is complete, or says that it is not; and an error about a limit has its number."""
 import concurrent.futures
+import http.server
 import json
 import socket
+import socketserver
 import subprocess
+import threading
 
 import pytest
 from api_socket import ask, sql
@@ -50,6 +53,30 @@ def test_a_follower_asks_a_busy_node_again(tmp_path):
                 connection.sendall(f"HTTP/1.0 {status} -\r\n\r\n{body}".encode())
         assert json.load(follower.stdout) == {"sequence": 7}
     assert asked[0] == asked[1] and b"since=7" in asked[2]
+
+
+class OnlyLeases(http.server.BaseHTTPRequestHandler):
+    """A node that lists one lease, and is too busy for anything else."""
+
+    def do_GET(self):
+        self.send_response_only(200 if self.path.startswith("/v1/leases?") else 503)
+        self.end_headers()
+        lease = {"address": "2001:db8::5", "duid": "00030001020000000001"} if "family=6" in self.path else {"address": "10.0.0.5"}
+        self.wfile.write(json.dumps({"leases": [{**lease, "state": "active"}]}).encode())
+
+
+def test_a_lease_export_says_what_it_could_not_read(node, tmp_path):
+    path = str(tmp_path / "socket")
+    with socketserver.UnixStreamServer(path, OnlyLeases) as busy:
+        threading.Thread(target=busy.serve_forever, daemon=True).start()
+        for words, gap in ((("csv",), "--ipv6 writes them"), (("kea",), "subnet ids may differ"),
+                           (("kea", "--ipv6"), "subnet ids may differ"), (("rsc", "--map", "dhcp1=x"), "--map are not checked"),
+                           (("isc", "--ipv6"), "DUID cannot be read")):
+            done = leasehold("lease", "export", "--format", *words, socket_path=path)
+            assert done.returncode == 0 and done.stdout and gap in done.stderr, words
+        busy.shutdown()
+    whole = leasehold("lease", "export", "--format", "kea", socket_path=node.socket)
+    assert whole.returncode == 0 and "warning" not in whole.stderr
 
 
 def test_a_history_says_that_it_is_cut(node):

@@ -136,6 +136,29 @@ static void print_subnets(const struct lease_export *e)
     }
 }
 
+/* Says what the file may lack, because the node has given only the leases. */
+static void warn_of_gaps(const struct ctl_line *line, const struct export_run *run)
+{
+    static const char unread[] = "warning: the settings are missing or cannot be read";
+    const struct format *f = run->format;
+
+    if (f->write == lease_export_isc6 && run->e.server_duid.n == 0 && run->e.n > 0) {
+        (void)ctl_fail(0, "warning: the server's DUID cannot be read, so the file lacks it");
+    }
+    if (run->e.settings != NULL) {
+        return;
+    }
+    if (f->write == lease_export_kea || f->write == lease_export_kea6) {
+        (void)ctl_fail(0, "%s, so the subnet ids may differ from those of settings export", unread);
+    }
+    if (line->n_map > 0) {
+        (void)ctl_fail(0, "%s, so the networks of --map are not checked", unread);
+    }
+    if (!is_ipv6(line)) {
+        (void)ctl_fail(0, "%s; if there are IPv6 leases too, --ipv6 writes them", unread);
+    }
+}
+
 static int run_export(const struct ctl_line *line, struct export_run *run)
 {
     const struct settings *settings = run->e.settings;
@@ -152,6 +175,7 @@ static int run_export(const struct ctl_line *line, struct export_run *run)
     if (exit == CTL_DONE) {
         (void)fputs(run->format->footer, run->e.to);
         print_subnets(&run->e);
+        warn_of_gaps(line, run);
     }
     if (exit == CTL_DONE && run->format->begin == lease_export_begin_rsc && line->n_map == 0) {
         (void)ctl_fail(0, EXPORT_RSC_ADVICE);
