@@ -391,6 +391,84 @@ TEST(an_ipv6_host_without_any_lease_is_told_to_ask_again_soon)
     assert_int_equal(reader_u32(&r), STAND_IN_S / 2);
 }
 
+/* ---- Leases that an operator has released */
+
+static void release_by_operator(void)
+{
+    struct command c = { .kind = COMMAND_REVOKE_LEASE };
+    struct lease6 row;
+
+    c.revoke_lease = (struct revoke_lease_command){ at(21),
+                                                    machine_row(at(21))->client_key,
+                                                    REVOCATION_RELEASE };
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    assert_true(lease6_table_find(store6_leases(node.store), prefix6_from("fd00:1::21"), &row));
+    c.kind = COMMAND_REVOKE_LEASE6;
+    c.revoke_lease6 =
+        (struct revoke_lease6_command){ row.prefix, row.client.duid, REVOCATION_RELEASE };
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+}
+
+/* Returns in how many families the host gets the address that ends in 21. */
+static int boot_both(uint8_t mac)
+{
+    const bool has_ipv4 = ip4_equal(boot(mac, "", NULL), at(21));
+
+    return has_ipv4 + (strcmp(boot6(mac).address, "fd00:1::21") == 0);
+}
+
+static void shift_first_host(void)
+{
+    one_node_wait(&node, 60000);
+    reserve(HOST(MAC(01), 24) HOST(MAC(02), 21));
+    assert_int_equal(boot_both(1), 0);
+    (void)boot_both(2);
+    pass_time(NULL);
+}
+
+TEST(an_address_that_an_operator_has_released_goes_to_the_next_host)
+{
+    reserve(IN_ORDER);
+    assert_int_equal(boot_both(1), 2);
+    release_by_operator();
+    shift_first_host();
+    assert_int_equal(boot_both(2), 2);
+}
+
+static void assert_waits_for_former_hold(void)
+{
+    const struct instant end = machine_row(at(21))->held_until;
+
+    release_by_operator();
+    assert_int_equal(boot_both(1), 2);
+    shift_first_host();
+    assert_int_equal(boot_both(2), 0);
+    assert_int_equal(machine_row(at(21))->held_until.ms, end.ms);
+    assert_true(is_held6("fd00:1::21"));
+    assert_int_equal(cause_of(2, false), WAIT_HELD);
+    assert_int_equal(cause_of(2, true), WAIT_HELD);
+}
+
+/* The second node knows only the first lease, and may lend the address to its client. The second
+ * lease begins while that node is away, so nothing but the former hold waits for it. */
+TEST(if_its_client_had_it_again_it_waits_for_a_node_that_missed_this)
+{
+    reserve(IN_ORDER);
+    assert_int_equal(boot_both(1), 2);
+    one_node_wait(&node, 1000);
+    set_second_away(true);
+    one_node_wait(&node, 1000);
+    assert_waits_for_former_hold();
+}
+
+/* Here the wait protects nobody, but a former hold does not record what it is kept for. */
+TEST(vouching_does_not_end_that_wait)
+{
+    reserve(IN_ORDER);
+    assert_int_equal(boot_both(1), 2);
+    assert_waits_for_former_hold();
+}
+
 /* ---- Other users of the address */
 
 TEST(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone)
@@ -526,6 +604,9 @@ int main(void)
         CASE(a_probe_ends_no_lease_if_the_reservation_has_returned_to_its_holder, without_pools),
         CASE(the_released_address_waits_for_a_node_that_may_have_given_it_out, without_pools),
         CASE(an_ipv6_host_without_any_lease_is_told_to_ask_again_soon, without_pools),
+        CASE(an_address_that_an_operator_has_released_goes_to_the_next_host, without_pools),
+        CASE(if_its_client_had_it_again_it_waits_for_a_node_that_missed_this, without_pools),
+        CASE(vouching_does_not_end_that_wait, without_pools),
         CASE(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone, with_pools),
         CASE(the_quarantine_of_a_reserved_address_ends_when_nobody_answers, with_pools),
         CASE(a_second_card_is_no_wait_and_takes_the_address_when_it_connects_alone, with_pools),
