@@ -43,12 +43,13 @@ def settings(has_pools):
 
 
 class Campaign:
-    def __init__(self, lab, wire, seed):
+    def __init__(self, lab, wire, seed, preferred):
         self.lab, self.wire, self.random = lab, wire, random.Random(seed)
         self.hosts = [kind(wire, i + 1) for i, kind in enumerate([Host4] * N_HOSTS + [Host6] * N_HOSTS)]
         self.table, self.saved, self.abandoned = {}, None, {}
         self.numbers = {key: itertools.cycle(range(10, 200)) for key in itertools.product(NETWORKS, (4, 6))}
         self.paths = itertools.cycle(self.random.sample(sorted(PATHS), len(PATHS)))
+        self.preferred = preferred  # the kind of change that each path makes if it can, or None
         self.counts, self.longest_s, self.story = collections.Counter(), 0, []
         self.starts_at, self.asked_at, self.squats = {}, {}, {}  # by host, by host, and by address
 
@@ -92,7 +93,7 @@ class Campaign:
 
     def change(self, name, hosts):
         """Tries one change by a path. Returns the hosts that it concerns."""
-        kind = self.random.choice(PATHS[name].kinds)
+        kind = self.preferred if self.preferred in PATHS[name].kinds else self.random.choice(PATHS[name].kinds)
         new = self.saved if name == "revert" else self.plan(kind, hosts)
         if not new or new == self.table:
             return []
@@ -110,6 +111,7 @@ class Campaign:
             self.note(f"refused: {refusal}")
             self.table = table_of(node)
             self.counts[f"refused, at least in part: {kind} by {name}"] += 1
+        # Released only if another host needs it: see the last rule of "Former holds" in docs/internals/PROTOCOL.md.
         for address in sorted(self.abandoned.keys() & self.table.keys()):
             if self.abandoned.pop(address) not in self.table[address]:  # no server can know that this lease has no user
                 node.ctl("lease", "release", address, check=False)
@@ -220,11 +222,11 @@ class Campaign:
                 self.settle(pool, self.make_changes())
 
 
-def campaign(leasehold, nodes, has_pools, n_changes, seed):
+def campaign(leasehold, nodes, has_pools, n_changes, seed, preferred=None):
     """Returns how often each path and kind of change was used, and the longest wait for an unused address."""
     with UsualLab(leasehold, nodes, families="46") as lab, contextlib.closing(Wire(lab)) as wire:
         lab.start(settings(has_pools))
-        made = Campaign(lab, wire, f"{seed} {nodes} {has_pools}")
+        made = Campaign(lab, wire, f"{seed} {nodes} {has_pools}", preferred)
         try:
             made.run(n_changes)
         except (AssertionError, RuntimeError, subprocess.SubprocessError) as fault:
