@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "replication/loaded_log.h"
 #include "replication/raft/error.h"
 #include "replication/replica_state.h"
 #include "replication/rivals.h"
@@ -302,12 +303,24 @@ static void wait_to_join(struct replica *r)
 
 /* An open segment does not say where it begins, so libraft renumbers its entries if the segment
  * before it is missing. A batch then names an applied index that is not before its own. */
-static bool lacks_entries(struct replica *r)
+static bool lacks_entries(const struct replica *r, uint64_t last, uint64_t proven)
 {
-    const uint64_t last = raft_last_index(&r->raft);
-
     return (!r->config.rejoins && last < store_applied_index(r->store)) ||
-           (last > 0 && proven_by(r, last) >= last);
+           (last > 0 && proven >= last);
+}
+
+bool loaded_log_lacks_entries(const struct loaded_log *log, struct replica *r)
+{
+    for (size_t i = log->n_entries; i > 0; i--) {
+        const struct raft_entry *e = &log->entries[i - 1];
+        struct batch batch;
+
+        if (e->type == RAFT_COMMAND &&
+            batch_decode(r->decoder, bytes_of(e->buf.base, e->buf.len), &batch) == 0) {
+            return lacks_entries(r, log->last, batch.digest_index);
+        }
+    }
+    return lacks_entries(r, log->last, 0);
 }
 
 int replica_start(struct replica *r, bool is_pristine)
@@ -334,7 +347,10 @@ int replica_start(struct replica *r, bool is_pristine)
     if (rv != 0) {
         return raft_failed(r, "start", rv);
     }
-    if (lacks_entries(r)) {
+
+    const uint64_t last = raft_last_index(&r->raft);
+
+    if (lacks_entries(r, last, proven_by(r, last))) {
         return log_lost(r);
     }
     r->upkeep.starting_until = instant_add_ms(replica_now(r), STARTING_MS);

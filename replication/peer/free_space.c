@@ -157,11 +157,17 @@ void free_space_log_loaded(struct free_space *s, struct bytes snapshot)
     if (left == 0 || (snapshot.n > 0 && !store_image_is_whole(snapshot))) {
         return;
     }
-    (void)store_delete_outgrown(s->store); /* a failure is logged, and only costs disk space */
     s->survey.has_log = true;
     free_space_begin_survey(s, false);
     s->survey.wanted += rebuilds ? left : 0;
     free_space_survey(s);
+}
+
+void free_space_log_accepted(struct free_space *s)
+{
+    if (s->survey.has_log) {
+        (void)store_delete_outgrown(s->store); /* a failure is logged, and only costs disk space */
+    }
 }
 
 int free_space_open(
@@ -183,8 +189,9 @@ int free_space_open(
     const uint64_t n_free = s->survey.n_free + s->survey.use.bytes[DIR_LEFT_DATABASE];
 
     s->was_short_at_start = n_free < s->reserve;
-    if (s->limit == 0 || (!s->was_short_at_start &&
-                          (s->database.can_shrink || s->database.file_bytes <= s->limit))) {
+    if (s->limit == 0 || store_applied_index(store) == 0 ||
+        (!s->was_short_at_start &&
+         (s->database.can_shrink || s->database.file_bytes <= s->limit))) {
         return 0;
     }
 

@@ -55,9 +55,12 @@ struct free_space {
 int free_space_open(
     struct free_space *s, const char *dir, struct store *store, uint64_t fixed_reserve);
 
-/* Call when the node has read its whole log, but has not restored its @snapshot yet. If that is
+/* Call when the log has been read and lacks no entry, before its @snapshot is restored. If that is
  * sound too, leftover databases give way to the reserve, and to one that is to be rebuilt. */
 void free_space_log_loaded(struct free_space *s, struct bytes snapshot);
+
+/* Call when the start has accepted the log. An outgrown database then goes in any case. */
+void free_space_log_accepted(struct free_space *s);
 
 /* Compares the free space with the reserve, and logs when it becomes short or is back. Shrinks the
  * database by a step if that is due. Returns 0 or ERR_*. */

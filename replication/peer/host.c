@@ -657,9 +657,13 @@ bool host_lacks_log(const struct host *h)
     return h->identity.former != 0;
 }
 
-static void on_log_loaded(void *data, struct bytes snapshot)
+static void on_log_loaded(void *data, const struct loaded_log *log)
 {
-    free_space_log_loaded(&((struct host *)data)->space, snapshot);
+    struct host *h = data;
+
+    if (!loaded_log_lacks_entries(log, h->replica)) {
+        free_space_log_loaded(&h->space, log->snapshot);
+    }
 }
 
 /* Returns what host_open() does. */
@@ -847,7 +851,10 @@ static int start(struct host *h)
         identity_is_damaged(&h->identity, replica_known_dir(h->replica, h->identity.node))) {
         return refuse_identity(h, IDENTITY_UNREADABLE);
     }
-    r = r == 0 ? record_log(h) : r;
+    if (r == 0) {
+        free_space_log_accepted(&h->space);
+        r = record_log(h);
+    }
     check_clock(h);
     host_fence_dial_formers(h->mesh, h->store, h->config.replica.node);
     return r == 0 ? mesh_open(h->mesh) : r;

@@ -116,10 +116,18 @@ static int disk_load(
     const int r = d->uv_load(io, term, voted_for, snapshot, start, entries, n_entries);
 
     if (r == 0 && d->options.loaded != NULL) {
-        const struct raft_buffer *image = *snapshot == NULL ? NULL : (*snapshot)->bufs;
+        const struct raft_snapshot *s = *snapshot;
+        struct loaded_log log = {
+            .entries = *entries,
+            .n_entries = *n_entries,
+            .last = *n_entries == 0 ? 0 : *start + *n_entries - 1,
+        };
 
-        d->options.loaded(
-            d->options.data, image == NULL ? bytes_of(NULL, 0) : bytes_of(image->base, image->len));
+        if (s != NULL) {
+            log.snapshot = bytes_of(s->bufs->base, s->bufs->len);
+            log.last = log.last > s->index ? log.last : s->index;
+        }
+        d->options.loaded(d->options.data, &log);
     }
     return r;
 }

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "base/bytes.h"
+#include "replication/loaded_log.h"
 
 /*
  * The production struct raft_io: raft_uv's log, snapshots and timer, with our own networking.
@@ -31,8 +31,8 @@ struct raft_disk_options {
         struct raft_io_send *request,
         const struct raft_message *message,
         raft_io_send_cb sent);
-    /* All entries were read without an error. @snapshot is unchecked, or empty. May be NULL. */
-    void (*loaded)(void *data, struct bytes snapshot);
+    /* All entries were read without an error, but some may be missing. May be NULL. */
+    void (*loaded)(void *data, const struct loaded_log *log);
 };
 
 /* Returns 0, ERR_NOMEM, ERR_IO (logged), or a raft_disk_outcome. */

@@ -147,9 +147,6 @@ int set_aside_move(const char *path)
     char to[PATH_MAX];
     char text[LOG_TEXT_MAX];
 
-    if (is_marked_as(path, set_aside_unfinished)) {
-        return delete_all(path) == 0 ? set_aside_unmark(path) : ERR_IO;
-    }
     if (is_outgrown ? !with_suffix(path, outgrown_suffix, to) : !set_aside_name(path, to)) {
         return ERR_IO;
     }

@@ -26,7 +26,7 @@ bool set_aside_is_marked(const char *path);
 int set_aside_unmark(const char *path); /* returns 0 or ERR_IO */
 
 /* Renames the closed database at @path to set_aside_name(), or an outgrown one to
- * "@path.outgrown". Deletes an unfinished one. Removes the marker. Returns 0 or ERR_IO. */
+ * "@path.outgrown". Removes the marker. Returns 0 or ERR_IO. */
 int set_aside_move(const char *path);
 
 int set_aside_delete_outgrown(const char *path); /* returns 0 or ERR_IO */

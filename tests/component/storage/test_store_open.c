@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/err.h"
+#include "storage/db/set_aside.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/script.h"
@@ -252,6 +253,13 @@ TEST(a_store_that_was_set_aside_is_rebuilt)
     assert_int_equal(file_count(dir, "leases.db.set-aside"), 0);
 }
 
+TEST(a_database_whose_compaction_has_failed_is_kept)
+{
+    make_database();
+    assert_int_equal(set_aside_mark(path(), set_aside_unfinished), 0);
+    assert_rebuilt();
+}
+
 TEST(a_missing_directory_is_an_error)
 {
     struct store_options o = { .path = file_in(dir, "none/leases.db"),
@@ -315,6 +323,7 @@ int main(void)
         CASE(a_row_changed_by_hand_is_found_at_the_next_start),
         CASE(any_edit_of_what_is_replicated_is_found_at_the_next_start),
         CASE(a_store_that_was_set_aside_is_rebuilt),
+        CASE(a_database_whose_compaction_has_failed_is_kept),
         CASE(a_missing_directory_is_an_error),
         CASE(what_cannot_be_written_is_said_to_be_read_only),
         CASE(a_database_of_before_the_first_release_is_made_anew),
