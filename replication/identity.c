@@ -168,6 +168,18 @@ static int lock_dir(const char *dir, int *ret_lock)
     return 0;
 }
 
+bool identity_is_locked(const char *dir)
+{
+    char path[PATH_MAX];
+    const int fd = dir_path(dir, "lock", path) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    const bool is_locked = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return is_locked;
+}
+
 static int read_file(const char *dir, struct identity *ret_identity, bool *ret_found)
 {
     char path[PATH_MAX], text[IDENTITY_TEXT_MAX];

@@ -84,4 +84,6 @@ int identity_parse(struct bytes text, struct identity *ret_identity);
 /* Returns whether the incarnation is a damaged form of the one that the log has @recorded. */
 bool identity_is_damaged(const struct identity *id, uint64_t recorded);
 
+bool identity_is_locked(const char *dir); /* by identity_open(), in any process */
+
 #endif

@@ -42,6 +42,8 @@
 
 enum { STEP_MAX = 256 };
 
+static bool is_second; /* another process had the home when this one began */
+
 static bool has_peers(const struct app *a)
 {
     struct replica_config c = { .node = a->file->value.node,
@@ -105,7 +107,7 @@ static void wait_at_page(struct app *a, enum trouble trouble)
 {
     log_error(
         "cannot-serve",
-        "reason=\"%s\" next=\"%s. The node then starts by itself\"",
+        "reason=\"%s\" next=\"%s\"",
         trouble_text(trouble),
         trouble_remedy(trouble));
     turn_to_page(a, trouble, true);
@@ -115,6 +117,7 @@ void app_note_start(struct app *a)
 {
     struct identity id;
 
+    is_second = has_page(a) && identity_is_locked(NODE_HOME_DATA);
     a->may_wait = has_page(a) && identity_read(NODE_HOME_DATA, &id) == 0 && id.is_formed;
 }
 
@@ -152,6 +155,9 @@ static void give_up(struct app *a)
 
 void app_cannot_serve(struct app *a)
 {
+    if (is_second) {
+        return; /* the page would write to the files of the running node */
+    }
     wait_for_disk(a);
     if (a->trouble != TROUBLE_NONE) {
         give_up(a);

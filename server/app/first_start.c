@@ -35,6 +35,7 @@ enum {
     START_AGAIN_MIN_MS = 1000, /* the pause grows, because each start logs a new link */
     START_AGAIN_FACTOR = 4,
     START_AGAIN_MAX_MS = 60 * 1000,
+    START_FAILED_MAX_MS = 4000, /* only another start can tell that such a fault has passed */
     VISIT_MS = 5 * 60 * 1000,
 };
 
@@ -185,7 +186,10 @@ static bool is_start_due(enum trouble trouble, int64_t waited_ms)
     if (trouble_remedy(trouble) == NULL) {
         return false;
     }
-    return (trouble != TROUBLE_START && first_start_check_disk() != trouble) ||
+    if (trouble == TROUBLE_START) {
+        return waited_ms >= start_pause_ms || waited_ms >= START_FAILED_MAX_MS;
+    }
+    return first_start_check_disk() != trouble ||
            waited_ms >= (setup_had_visitor() ? VISIT_MS : start_pause_ms);
 }
 
@@ -196,7 +200,7 @@ static const char *wait_for_way_out(struct setup_page page, const sigset_t *sign
     const int64_t began_ms = monotonic_ms();
 
     setup_offer_code();
-    notify_ready();
+    notify_cannot_serve(trouble_text(page.trouble));
     while (setup_is_busy() ||
            (setup_has_trouble() && !is_start_due(page.trouble, monotonic_ms() - began_ms))) {
         page.address = ip4_is_any(page.listen) ? follow_host(page.address) : page.address;
@@ -207,7 +211,11 @@ static const char *wait_for_way_out(struct setup_page page, const sigset_t *sign
     start_pause_ms = start_pause_ms < START_AGAIN_MAX_MS / START_AGAIN_FACTOR
                          ? start_pause_ms * START_AGAIN_FACTOR
                          : START_AGAIN_MAX_MS;
-    return rest(signals, SETTLE_MS) ? NODE_HOME_FILE : NULL;
+    if (!rest(signals, SETTLE_MS)) {
+        return NULL;
+    }
+    notify_starting_again();
+    return NODE_HOME_FILE;
 }
 
 static const char *find_file(void)

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -10,9 +11,9 @@
 
 #include "base/log.h"
 
-static const char ready[] = "READY=1";
+enum { MESSAGE_MAX = 256 };
 
-static bool send_ready(const char *path)
+static bool send_message(const char *path, const char *message)
 {
     struct sockaddr_un to = { .sun_family = AF_UNIX };
     size_t n = strlen(path);
@@ -31,8 +32,8 @@ static bool send_ready(const char *path)
     socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + n);
     bool is_sent =
         fd >= 0 &&
-        sendto(fd, ready, sizeof ready - 1, MSG_NOSIGNAL, (const struct sockaddr *)&to, size) ==
-            (ssize_t)(sizeof ready - 1);
+        sendto(fd, message, strlen(message), MSG_NOSIGNAL, (const struct sockaddr *)&to, size) ==
+            (ssize_t)strlen(message);
     int error = errno;
 
     if (fd >= 0) {
@@ -42,11 +43,29 @@ static bool send_ready(const char *path)
     return is_sent;
 }
 
-void notify_ready(void)
+static void notify(const char *message)
 {
     const char *path = getenv("NOTIFY_SOCKET");
 
-    if (path != NULL && !send_ready(path)) {
+    if (path != NULL && !send_message(path, message)) {
         log_warning("not-told", "path=%s reason=\"%s\"", path, strerror(errno));
     }
+}
+
+void notify_ready(void)
+{
+    notify("READY=1");
+}
+
+void notify_starting_again(void)
+{
+    notify("STATUS=");
+}
+
+void notify_cannot_serve(const char *reason)
+{
+    char message[MESSAGE_MAX];
+
+    (void)snprintf(message, sizeof message, "READY=1\nSTATUS=This node cannot serve: %s", reason);
+    notify(message);
 }

@@ -8,4 +8,8 @@
  */
 void notify_ready(void);
 
+/* The same for a node that only shows its page. `systemctl status` then has the @reason. */
+void notify_cannot_serve(const char *reason);
+void notify_starting_again(void); /* takes that status back */
+
 #endif

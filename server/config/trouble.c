@@ -29,9 +29,12 @@ static const char *const texts[] = {
 };
 
 static const char *const remedies[] = {
-    [TROUBLE_DISK_FULL] = "free some space, but delete none of the node's files",
-    [TROUBLE_READ_ONLY] = "check the disk and mount it for writing, or correct the owner",
-    [TROUBLE_START] = "correct the error that its log shows before the event cannot-serve",
+    [TROUBLE_DISK_FULL] = "free some space, but delete none of the node's files. The node then "
+                          "starts by itself",
+    [TROUBLE_READ_ONLY] = "check the disk and mount it for writing, or correct the owner. If the "
+                          "node does not start then, restart its service or container",
+    [TROUBLE_START] = "correct the error that its log shows before the event cannot-serve. The "
+                      "node tries again every few seconds",
 };
 
 const char *trouble_name(enum trouble t)

@@ -99,8 +99,9 @@ export function showTrouble(trouble, address, show) {
   const again = form({ verb: "Start it again as it is", doing: "The node is starting...",
     work: () => startBy("again") });
   if (trouble.remedy) {
-    screen("This node cannot serve", sentence(trouble.cause),
-      h("p", {}, sentence(trouble.remedy), " The node then starts by itself."), again);
+    // After a failed start, the next one ends this session within seconds.
+    screen("This node cannot serve", sentence(trouble.cause), h("p", {}, sentence(trouble.remedy)),
+      trouble.kind === "start" ? h("p", {}, "Reload this page to see whether it serves.") : again);
     return;
   }
   const back = () => button("Back", () => showTrouble(trouble, address, show));
