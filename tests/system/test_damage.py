@@ -1,10 +1,12 @@
 """A node with a damaged file repairs itself, or shows the ways out. `tests/soak damage` has all trials, and this a sample."""
+import contextlib
 import json
 import os
 import random
 import re
 import shutil
 import socket
+import subprocess
 
 import pytest
 from conftest import LEASEHOLD
@@ -63,6 +65,80 @@ def test_any_other_failed_start_waits_at_the_page_and_is_tried_again(sites):
     with Inside(node.namespace), socket.create_server((node.address, 6767)):
         assert site.supervise(node) == "page"
     assert wait_for(site.is_whole, 2 * PATIENCE_S), node.log_text()[-3000:]
+
+
+def test_a_failed_start_is_told_to_systemd_and_repeated_within_seconds_even_with_a_visitor(sites, monkeypatch):
+    site = sites(1)
+    node = site.nodes[1]
+    node.kill()
+    before = len(node.log_text())
+
+    def n_pages():
+        return node.log_text()[before:].count("event=setup-certificate")
+
+    def enters():
+        with contextlib.suppress(AssertionError, OSError):  # a start has come between
+            return site.enter(node)
+    monkeypatch.setattr(node, "environment", {**node.environment, "NOTIFY_SOCKET": "/run/leasehold/notify"})
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as told:
+        told.bind(os.path.join(node.folder, "notify"))
+        told.settimeout(PATIENCE_S)
+        with Inside(node.namespace), socket.create_server((node.address, 6767)):
+            node.start()
+            for _ in range(2):
+                assert told.recv(256) == b"READY=1\nSTATUS=This node cannot serve: its start has failed"
+                assert told.recv(256) == b"STATUS="
+            assert wait_for(lambda: n_pages() >= 3 and enters(), 2 * PATIENCE_S)
+            seen = node.log_text().count("event=cannot-serve")
+            assert wait_for(lambda: node.log_text().count("event=cannot-serve") > seen, 12)
+        while told.recv(256) != b"READY=1":
+            pass
+    assert wait_for(site.is_whole, 2 * PATIENCE_S), node.log_text()[-3000:]
+
+
+def test_a_second_server_that_fails_leaves_the_files_of_the_running_one_alone(sites):
+    """With a sound node.yaml, it would only wait for the database."""
+    site = sites(1)
+    node = site.nodes[1]
+    key, file = data(node) / "config/web.key", data(node) / "config/node.yaml"
+    kept, sound = key.rename(key.with_name("kept")), file.read_text()  # a page would make a new key
+    file.write_text(sound + "no-such-setting: 1\n")
+    second = node.spawn("serve", output=subprocess.PIPE)
+    try:
+        said = second.communicate(timeout=PATIENCE_S)[0].decode()
+        assert second.returncode == 1 and "no-such-setting" in said and "cannot-serve" not in said and not key.exists(), said
+    finally:
+        second.kill()
+        file.write_text(sound)
+        kept.rename(key)
+    site.serve_new_client()
+
+
+@pytest.mark.parametrize("is_short", [False, True])
+def test_an_outgrown_database_stays_if_the_log_lacks_a_segment(sites, tmp_path, is_short):
+    site = sites(1)
+    node = site.nodes[1]
+    for n_clients in (5, 1):  # a start closes a segment
+        node.kill()
+        assert site.supervise(node) == "serves"
+        for _ in range(n_clients):
+            site.serve_new_client()
+    node.kill()
+    log, outgrown, filler = data(node) / "raft", data(node) / "leases.db.outgrown", data(node) / "filler"
+    shutil.copytree(log, tmp_path / "raft")
+    max(files(node)["raft/0*"]).unlink()
+    (data(node) / "leases.db.set-aside").write_text("outgrown")
+    with open(filler, "wb") as f:
+        if is_short:
+            os.posix_fallocate(f.fileno(), 0, shutil.disk_usage(data(node)).free - (10 << 20))
+    before = len(node.log_text())
+    outcome, is_kept = site.supervise(node), outgrown.exists()
+    node.kill()
+    filler.unlink()
+    shutil.rmtree(log)
+    shutil.copytree(tmp_path / "raft", log)
+    assert site.supervise(node) == "serves" and not outgrown.exists()
+    assert outcome == "page" and "event=log-lost" in node.log_text()[before:] and is_kept
 
 
 def test_a_set_aside_database_stays_until_the_log_has_proved_sound(sites):
