@@ -124,13 +124,13 @@ def test_sql_reads_and_never_writes(cluster):
 def test_an_endless_question_is_ended_and_others_are_answered_meanwhile(cluster):
     node = cluster.nodes[3]
     endless = "with recursive n(i) as (select 1 union all select i + 1 from n) select max(i) from n"
-    asking = subprocess.Popen([LEASEHOLD, "sql", endless, "--socket", node.socket],
+    asking = subprocess.Popen([LEASEHOLD, "sql", endless, "--limit", "1", "--socket", node.socket],  # an export has a minute
                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                               stderr=subprocess.PIPE, text=True)
     assert ask(node, "GET", "/healthz")[0] == 200
     assert asking.poll() is None
     _, told = asking.communicate(timeout=60)
-    assert asking.returncode == 1 and "too long: at most 8 seconds; sqlite3" in told
+    assert asking.returncode == 1 and "too long: at most 8 seconds; without --limit" in told
 
 
 def in_time(query, is_late=lambda answer: answer[0] == 408):

@@ -35,8 +35,9 @@ static void answer_failure(struct http_answer *answer, int outcome, const char *
             MHD_HTTP_REQUEST_TIMEOUT,
             "the statement took too long: at most %d seconds; %s",
             limit_ms / 1000,
-            limit_ms < SQL_EXPORT_MS ? "leasehold sql into a pipe or a file gets a minute"
-                                     : "ask for less at a time");
+            limit_ms < SQL_EXPORT_MS
+                ? "without --limit, leasehold sql into a pipe or a file gets a minute"
+                : "ask for less at a time");
     } else {
         handler_query_error(answer, outcome, error);
     }
