@@ -7,8 +7,8 @@
  * The hosts that have asked for an address, and have not got the one that is reserved for them.
  *
  * The node that has answered such a host reports it to the others as FINDING_WAIT. The reserved
- * address is in `address` or `relay6`, and `name` has the MAC address of a host that uses it without
- * a lease. `count` has no meaning. Each node reads the cause from its own leases.
+ * address is in `address` or `relay6`, and `name` has the MAC address of a host that uses it
+ * without a lease. `count` has no meaning. Each node reads the cause from its own leases.
  */
 enum wait_cause {
     WAIT_BLOCKED,     /* an operator has blocked the address */

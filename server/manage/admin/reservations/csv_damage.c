@@ -29,7 +29,7 @@ static unsigned count(const char *text, char c)
     return n;
 }
 
-/* Returns true if the @n bytes at @word are a month, or its first letters, AM or PM, or a currency. */
+/* Returns true if the @n bytes at @word are a month or its first letters, AM, PM or a currency. */
 static bool is_word_of_numbers(const char *word, size_t n)
 {
     static const char words[] =

@@ -22,7 +22,8 @@ bool csv_is_rounded(const char *text);
 const char *csv_restore_address(const char *text, char out[IP4_TEXT_MAX]);
 
 /* Returns true if @saved is @original, but for what a spreadsheet loses without an edit: outer
- * blanks, those dots, letters that its encoding lacks, or UTF-8 that it has read in an encoding of Windows. */
+ * blanks, those dots, letters that its encoding lacks, or UTF-8 that it has read in an encoding of
+ * Windows. */
 bool csv_is_worn(const char *saved, const char *original);
 
 #endif

@@ -191,7 +191,8 @@ static enum value_kind kind_of(struct bytes cell)
                : VALUE_OTHER;
 }
 
-/* Returns true for the heading of addresses that are not the host's own. The Russian words lack their first letter, which may be a capital. */
+/* Returns true for the heading of addresses that are not the host's own. The Russian words lack
+ * their first letter, which may be a capital. */
 static bool is_of_others(const struct csv_cell *heading)
 {
     static const char *const words[] = { "gateway", "router", "dns",      "server",
@@ -207,8 +208,8 @@ static bool is_of_others(const struct csv_cell *heading)
     return is;
 }
 
-/* Gives the column @key those cells of the header that have no sure meaning, and values of @kind in the next
- * @n_rows rows. If there are several, they become rivals. */
+/* Gives the column @key those cells of the header that have no sure meaning, and values of @kind in
+ * the next @n_rows rows. If there are several, they become rivals. */
 static void take_by_values(
     struct reservation_csv *csv, const char *key, enum value_kind kind, size_t n_rows)
 {

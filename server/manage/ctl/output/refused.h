@@ -12,8 +12,8 @@ void refused_print(const json_t *list, bool is_after_more);
 /* Prints @list as notes on standard error, for when standard output is JSON or CSV. */
 void refused_print_notes(const json_t *list);
 
-/* Prints why each host of @list, the API's `waits`, lacks its reserved address. Notes go to standard
- * error. */
+/* Prints why each host of @list, the API's `waits`, lacks its reserved address. Notes go to
+ * standard error. */
 void refused_print_waits(const json_t *list, bool are_notes, bool is_after_more);
 
 #endif

@@ -6,8 +6,8 @@
 #include "server/manage/ctl/setup/question.h"
 #include "server/services/json/member.h"
 
-/* Writes the answers into the text of the settings. They are collected first, because a splice edits
- * each entry once, and several answers may set one key or add to one new mapping. */
+/* Writes the answers into the text of the settings. They are collected first, because a splice
+ * edits each entry once, and several answers may set one key or add to one new mapping. */
 
 /* Loads the text at its first use, because that takes far more memory than the text. */
 static bool is_loaded(struct asking *a)
