@@ -23,7 +23,7 @@ static struct {
     const char *pool, *pool6, *more;
 } site;
 
-static const struct hardware stranger = {
+static const struct hardware squatter_mac = {
     .type = 1, .n = 6, .address = { 2, 0, 0, 0, 0, 0x99 }
 };
 
@@ -271,7 +271,7 @@ TEST(a_holder_that_answers_a_probe_keeps_its_lease_until_it_asks_again)
 {
     start_and_rotate();
     ask_in_vain();
-    pass_time(&stranger);
+    pass_time(&squatter_mac);
     pass_time(NULL);
     assert_int_equal(machine_row(at(22))->state, LEASE_BOUND);
     assert_true(site6_is_bound(&node, "fd00:1::22"));
@@ -475,13 +475,13 @@ TEST(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone)
 {
     reserve(IN_ORDER);
 
-    const struct ip4 stand_in = boot(1, "", &stranger);
+    const struct ip4 stand_in = boot(1, "", &squatter_mac);
 
     for (unsigned i = 0; i < 6; i++) {
-        pass_time(&stranger);
+        pass_time(&squatter_mac);
     }
     assert_int_equal(cause_of(1, false), WAIT_OCCUPIED);
-    assert_true(bytes_equal(last_wait.holder, hardware_address(&stranger)));
+    assert_true(bytes_equal(last_wait.holder, hardware_address(&squatter_mac)));
     assert_int_equal(renew(1, stand_in), MESSAGE_ACK);
     pass_time(NULL);
     assert_int_equal(renew(1, stand_in), MESSAGE_NAK);
@@ -498,7 +498,7 @@ TEST(the_quarantine_of_a_reserved_address_ends_when_nobody_answers)
     const struct last_reply6 stand_in6 = boot6(1);
 
     assert_int_equal(cause_of(1, false), WAIT_QUARANTINED);
-    pass_time(&stranger);
+    pass_time(&squatter_mac);
     assert_int_equal(cause_of(1, true), WAIT_OCCUPIED);
     assert_int_equal(renew(1, stand_in), MESSAGE_ACK);
     pass_time(NULL);
@@ -511,7 +511,7 @@ TEST(a_second_card_is_no_wait_and_takes_the_address_when_it_connects_alone)
     reserve(HOST("[" MAC(01) ", " MAC(02) "]", 21));
     assert_int_equal(boot(1, "", NULL).value, at(21).value);
 
-    const struct ip4 pooled = boot(2, "", &stranger);
+    const struct ip4 pooled = boot(2, "", &squatter_mac);
 
     assert_int_equal(lease_told(), LEASE_S);
     assert_int_equal(cause_of(2, false), OVER);
