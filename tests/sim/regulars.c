@@ -91,6 +91,14 @@ static bool is_due(const struct host *h, unsigned step)
     return h->kind == PRINTER || (step >= h->from && step < h->until && !is_at_lunch);
 }
 
+/* Today counts as a sixth day, if the host has been here already. */
+static bool has_come_twice(const struct host *h, unsigned step)
+{
+    const unsigned today = step / DAY;
+
+    return __builtin_popcount(h->days >> (today > 5 ? today - 5 : 0)) >= 2;
+}
+
 static bool has_address(struct world *w, unsigned number)
 {
     const struct client *c = lan_client(w->lan, number);
@@ -123,6 +131,7 @@ static void arrive(struct world *w, unsigned number, unsigned step)
         c->key[4] = (uint8_t)++c->mac;
         c->address = IP4_ANY;
     }
+    h->is_owed |= has_failed && has_come_twice(h, step);
     h->days |= h->kind == GUEST ? 0 : UINT32_C(1) << step / DAY;
     c->reboots_after_release = !ip4_is_any(c->address) && !h->releases && c->until > w->queue.now;
     client_restart(c, c->reboots_after_release);
@@ -186,15 +195,13 @@ static void hurry(struct world *w, unsigned n_rounds, unsigned n_quiet)
 
 static void fail(struct world *w, unsigned dead, unsigned step)
 {
-    const unsigned today = step / DAY;
-
-    world_trace(w, "node %u dies on day %u", dead, today);
+    world_trace(w, "node %u dies on day %u", dead, step / DAY);
     plain_end();
     node_kill(w->nodes[dead]);
     node_set_timeouts(w->nodes[3 - dead], 1);
     has_failed = true;
     for (struct host *h = hosts; h <= hosts + REGULARS_CLIENTS; h++) {
-        h->is_owed = __builtin_popcount(h->days >> (today > 5 ? today - 5 : 0)) >= 2;
+        h->is_owed = has_come_twice(h, step);
     }
 }
 

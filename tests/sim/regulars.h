@@ -12,8 +12,7 @@
  *
  * Until the failure, which comes at any moment, the clients must fare as at a plain server
  * (plain.h). For three days after it, the survivor must serve each client that had come on two of
- * the five days up to the failure. No hold can be stored after that, so all others share the spare
- * addresses, and their refusals are only counted.
+ * the five days before its arrival, or before the failure. The refusals of others are only counted.
  */
 enum { REGULARS_CLIENTS = 45 };
 
