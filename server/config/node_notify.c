@@ -348,8 +348,9 @@ static bool takes_key(const struct kind *kind, const char *key)
 
 static void check_keys(struct walk *w, yaml_node_t *node, const struct kind *kind)
 {
-    static const char *const limited[] = { "server", "from",          "hello",      "tls",
-                                           "user",   "password-file", "token-file", "ca" };
+    static const char *const limited[] = { "server",     "from", "hello",
+                                           "tls",        "user", "password-file",
+                                           "token-file", "ca",   "host-names" };
     const char *const paths[] = { kind->url_file_key, "password-file", "token-file", "ca" };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(limited); i++) {
@@ -502,6 +503,9 @@ static const struct field receiver_fields[] = {
       .offset = offsetof(struct node_receiver, ca),
       .detail = &text_length },
     { .name = "tls", .read = walk_read_bool, .offset = offsetof(struct node_receiver, uses_tls) },
+    { .name = "host-names",
+      .read = walk_read_bool,
+      .offset = offsetof(struct node_receiver, takes_host_names) },
     { .name = "only",
       .read = walk_read_word,
       .offset = offsetof(struct node_receiver, only),

@@ -355,13 +355,17 @@ def test_each_relay_is_judged_by_itself():
         no_crash(lab)
 
 
-def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses(tmp_path):
-    script = tmp_path / "named"
+def on_host_gw_a(folder):
+    script = folder / "gw-a"
     script.write_text(f"#!/bin/sh\nexec unshare --uts sh -c 'hostname gw-a && exec \"$@\"' - {LEASEHOLD} \"$@\"\n")
     script.chmod(0o755)
+    return str(script)
+
+
+def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses(tmp_path):
     with offline_ca_lab(2) as lab:
         first, last = lab.nodes.values()
-        first.program = str(script)
+        first.program = on_host_gw_a(tmp_path)
         lab.start("without-quorum: serve\n" + network(headroom="16h") + "    service-address: 192.168.77.250\n")
         last.wait_until(lambda status: any(t["holds_service_address"] for t in status["service"][0]["nodes"]))
         shown = on_a_terminal(80, "status", "--socket", last.socket)
@@ -375,3 +379,22 @@ def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses(tmp_path):
         last.wait_until(lambda status: status["verdict"]["headline"] == status["alerts"][0]["title"] == "gw-a is down")
         told = [line["text"] for line in json.loads(ask_for_text(last, "GET", "/v1/activity")[2])["activity"]]
         assert any(text.startswith("gw-a ") for text in told) and not any("ode 1" in text for text in told), told
+
+
+def test_a_program_gets_fixed_words_unless_it_takes_host_names(tmp_path):
+    fixed, named = tmp_path / "fixed", tmp_path / "named"
+    for program in fixed, named:
+        program.write_text('#!/bin/sh\necho "$LEASEHOLD_TITLE" >>"$0.titles"\n')
+        program.chmod(0o755)
+        program.with_suffix(".titles").touch()
+    with offline_ca_lab(2) as lab:
+        lab.nodes[1].program = on_host_gw_a(tmp_path)
+        lab.start("without-quorum: serve\n" + network(headroom="16h"),
+                  f"notify: {{to: [{{program: {fixed}}}, {{program: {named}, host-names: yes}}]}}\n")
+        assert wait_for(lab.nodes[2].has_spares)
+        lab.nodes[1].ctl("notify", "test")
+        kill_the_first(lab)
+        for program, titles in ((fixed, {"lab: Test from node 1", "lab: gw-a is down: node 2 keeps serving clients"}),
+                                (named, {"lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over"})):
+            path = program.with_suffix(".titles")
+            assert wait_for(lambda t=titles, p=path: t <= set(p.read_text().splitlines()), 2 * PATIENCE_S), path.read_text()

@@ -169,6 +169,7 @@ add_library(admin STATIC
   networks/subnet_options.c
   notifier/delivery.c
   notifier/event_rows.c
+  notifier/fixed_words.c
   notifier/message.c
   notifier/notifier.c
   notifier/rules.c

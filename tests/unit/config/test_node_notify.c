@@ -96,6 +96,7 @@ TEST(an_error_has_its_line_and_never_quotes_a_secret)
         { "{mail: a@b, hello: 'a b'}",                                            "a host name"                         },
         { "{mail: a@b, user: u}",                                                 "both \"user\" and \"password-file\"" },
         { "{mail: a@b, password: SECRET}",                                        "put it into a file"                  },
+        { "{mail: a@b, host-names: yes}",                                         "mail takes no key \"host-names\""    },
         { "{mail: a@b, token-file: /t}",                                          "mail takes no key \"token-file\""    },
         { "{ntfy: SECRET}",                                                       "https:// or http://"                 },
         { "{ntfy: 'https://SECRET'}",                                             "the URL of a topic"                  },

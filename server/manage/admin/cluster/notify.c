@@ -6,6 +6,7 @@
 
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/common/node_hosts.h"
+#include "server/manage/admin/notifier/fixed_words.h"
 
 /* POST /v1/notify:test: sends a test message to all receivers at once, past the queues and rate
  * limits of real notifications. */
@@ -82,7 +83,7 @@ static json_t *trial_json(const struct trial *t)
 static void test_receivers(const struct tested *tested, int stop_fd, struct trials *ret_trials)
 {
     const struct node_config *c = &tested->config;
-    char title[NOTIFICATION_TITLE_MAX];
+    char title[NOTIFICATION_TITLE_MAX], fixed_title[NOTIFICATION_TITLE_MAX];
     char link[NOTIFY_LINK_MAX + 1];
     const struct notification_item item = { .kind = "test", .state = NOTIFICATION_EVENT };
     const struct notification message = {
@@ -94,13 +95,16 @@ static void test_receivers(const struct tested *tested, int stop_fd, struct tria
         .n_items = 1,
         .items = &item,
     };
+    struct notification fixed = message;
 
     (void)snprintf(title, sizeof title, "%s: Test from %s", message.cluster, tested->name);
+    (void)snprintf(fixed_title, sizeof title, "%s: Test from node %u", message.cluster, c->node);
+    fixed.title = fixed_title;
     ret_trials->n = tested->list.n;
     for (unsigned i = 0; i < ret_trials->n; i++) {
         ret_trials->at[i] = (struct trial){
             .to = tested->list.at[i],
-            .message = &message,
+            .message = fixed_words_are_for(&tested->list.at[i].receiver) ? &fixed : &message,
             .stop_fd = stop_fd,
         };
     }

@@ -210,18 +210,28 @@ static void add_audit_words(json_t *all)
         all, "standby", json_boolean(strcmp(member_text(all, "role"), "stand-by") == 0));
 }
 
+const char *event_phrase(const char *kind)
+{
+    for (unsigned i = 0; i < ARRAY_LENGTH(phrases); i++) {
+        if (strcmp(phrases[i][0], kind) == 0) {
+            return phrases[i][1];
+        }
+    }
+    return "{kind}[: {fields}]";
+}
+
 json_t *event_sentence(const json_t *values, const struct node_hosts *nodes)
+{
+    return event_sentence_by(event_phrase(member_text(values, "kind")), values, nodes);
+}
+
+json_t *event_sentence_by(const char *phrase, const json_t *values, const struct node_hosts *nodes)
 {
     static const char *const names[] = { "name", "hostname", "hw_address", "client_id",
                                          "duid", "value",    NULL };
-    const char *kind = json_string_value(json_object_get(values, "kind"));
-    const char *phrase = "{kind}[: {fields}]";
     json_t *all = json_deep_copy(values), *author = author_of(values);
     char text[PHRASE_MAX];
 
-    for (unsigned i = 0; i < ARRAY_LENGTH(phrases) && kind != NULL; i++) {
-        phrase = strcmp(phrases[i][0], kind) == 0 ? phrases[i][1] : phrase;
-    }
     add_audit_words(all);
     node_hosts_set(nodes, all);
     if (strcmp(member_text(all, "suppressed"), "0") != 0) {

@@ -7,6 +7,7 @@
 #include "base/strbuf.h"
 #include "server/manage/admin/common/event_text.h"
 #include "server/manage/admin/common/phrase.h"
+#include "server/manage/admin/notifier/fixed_words.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/manage/admin/status/alert_spec.h"
@@ -59,21 +60,22 @@ static bool is_over(const struct schedule_item *item)
 }
 
 static void put_headline(
-    struct strbuf *t, const struct status *status, const struct schedule_item *item)
+    struct strbuf *t, const struct message_context *c, const struct schedule_item *item)
 {
     const struct schedule_entry *e = item->entry;
-    char duration[PART_MAX], resolved[PHRASE_MAX];
+    char duration[PART_MAX], resolved[PHRASE_MAX], fixed[PHRASE_MAX];
+    const char *title = c->has_fixed_words ? fixed_words_title(&e->alert, fixed) : e->alert.title;
 
     if (!is_over(item)) {
-        strbuf_printf(t, "%s%s", item->news == NEWS_REMINDER ? "Still: " : "", e->alert.title);
+        strbuf_printf(t, "%s%s", item->news == NEWS_REMINDER ? "Still: " : "", title);
         return;
     }
     if (item->news == NEWS_MISSED) {
-        strbuf_printf(t, "Came and went: %s", e->alert.title);
-    } else if (notify_resolved(status, &e->alert, resolved)) {
+        strbuf_printf(t, "Came and went: %s", title);
+    } else if (notify_resolved(c->status, &e->alert, c->has_fixed_words, resolved)) {
         strbuf_printf(t, "%s", resolved);
     } else {
-        strbuf_printf(t, "Resolved: %s", e->alert.title);
+        strbuf_printf(t, "Resolved: %s", title);
     }
     if (!e->is_inherited) {
         strbuf_printf(t, ", after %s", duration_of(e->seen_ms - e->began_ms, duration));
@@ -115,7 +117,7 @@ static void put_alerts(
     }
     for (unsigned i = 1; i < batch->n && i < ALERTS_LISTED; i++) {
         strbuf_printf(t, "%s", i == 1 ? "\n" : "");
-        put_headline(t, c->status, &batch->items[i]);
+        put_headline(t, c, &batch->items[i]);
         strbuf_printf(t, ".\n");
     }
     if (batch->n > ALERTS_LISTED) {
@@ -134,7 +136,7 @@ struct notification message_of_alerts(
     struct strbuf title = strbuf_of(title_buffer, sizeof title_buffer);
     struct strbuf text = strbuf_of(text_buffer, sizeof text_buffer);
 
-    put_headline(&title, c->status, &batch->items[0]);
+    put_headline(&title, c, &batch->items[0]);
     if (batch->n > 1) {
         strbuf_printf(&title, " (and %u more)", batch->n - 1);
     }
@@ -202,7 +204,19 @@ static void quote_values(json_t *values)
     }
 }
 
-static void put_event(struct strbuf *t, const json_t *event, const struct node_hosts *nodes)
+static json_t *sentence_of(const struct message_context *c, const json_t *values)
+{
+    if (c->has_fixed_words) {
+        return event_sentence_by(
+            fixed_words_event(member_text(values, "kind")), values, &(struct node_hosts){ .n = 0 });
+    }
+
+    const struct node_hosts nodes = advice_names(c->status);
+
+    return event_sentence(values, &nodes);
+}
+
+static void put_event(struct strbuf *t, const struct message_context *c, const json_t *event)
 {
     json_t *values = json_deep_copy(event);
     char line[PHRASE_MAX];
@@ -218,7 +232,7 @@ static void put_event(struct strbuf *t, const json_t *event, const struct node_h
                 values,
                 line));
     } else {
-        json_t *sentence = event_sentence(values, nodes);
+        json_t *sentence = sentence_of(c, values);
 
         strbuf_printf(t, "%s\n", sentence == NULL ? "" : json_string_value(sentence));
         json_decref(sentence);
@@ -250,13 +264,12 @@ struct notification message_of_events(
     char title_buffer[NOTIFICATION_TEXT_MAX], text_buffer[NOTIFICATION_TEXT_MAX];
     struct strbuf title = strbuf_of(title_buffer, sizeof title_buffer);
     struct strbuf text = strbuf_of(text_buffer, sizeof text_buffer);
-    const struct node_hosts nodes = advice_names(c->status);
     unsigned n_listed = 0;
 
     for (; items != NULL && n_listed < json_array_size(events) && text.n < LIST_MAX; n_listed++) {
         const json_t *event = json_array_get(events, n_listed);
 
-        put_event(&text, event, &nodes);
+        put_event(&text, c, event);
         items[n_listed] = item_of_event(c, event);
     }
     if (n_total > n_listed) {

@@ -11,6 +11,7 @@ struct message_context {
     const struct status *status;
     const char *link; /* to the dashboard; "": none */
     struct arena *arena;
+    bool has_fixed_words; /* fixed_words.h */
 };
 
 /* For the first alert, in at most 40 words: what it means for clients, the host and the time, and

@@ -14,6 +14,7 @@
 #include "server/manage/admin/http/certificate.h"
 #include "server/manage/admin/notifier/delivery.h"
 #include "server/manage/admin/notifier/event_rows.h"
+#include "server/manage/admin/notifier/fixed_words.h"
 #include "server/manage/admin/notifier/message.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/notifier/saved.h"
@@ -315,7 +316,9 @@ static void start_delivery(struct notifier *n, unsigned i, const struct status *
     struct channel *c = &n->channels[i];
     struct schedule *s = &n->schedules[i];
     struct delivery *d = &c->delivery;
-    const struct message_context context = { status, n->link, &d->arena };
+    const struct message_context context = {
+        status, n->link, &d->arena, fixed_words_are_for(&d->to.receiver)
+    };
     struct event_rows events;
 
     arena_reset(&d->arena);

@@ -5,6 +5,7 @@
 
 #include "base/hash.h"
 #include "server/config/values.h"
+#include "server/manage/admin/notifier/fixed_words.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/manage/admin/status/alert_list.h"
 #include "server/manage/admin/status/pair.h"
@@ -119,8 +120,13 @@ unsigned notify_select_alerts(
 }
 
 bool notify_resolved(
-    const struct status *status, const struct notify_alert *a, char out[PHRASE_MAX])
+    const struct status *status,
+    const struct notify_alert *a,
+    bool has_fixed_words,
+    char out[PHRASE_MAX])
 {
+    const char *phrase = has_fixed_words ? fixed_words_resolved(a->kind)
+                                         : alert_spec(alert_kind_named(a->kind))->resolved;
     const struct status_member *member = status_member_of(status, a->node);
     const struct node_hosts nodes = advice_names(status);
     json_t *values = json_pack(
@@ -134,8 +140,10 @@ bool notify_resolved(
         "alone",
         pair_is_alone_for_now(status));
 
-    node_hosts_set(&nodes, values);
-    (void)phrase_write(text_of(alert_spec(alert_kind_named(a->kind))->resolved), values, out);
+    if (!has_fixed_words) {
+        node_hosts_set(&nodes, values);
+    }
+    (void)phrase_write(text_of(phrase), values, out);
     json_decref(values);
     return out[0] != '\0';
 }

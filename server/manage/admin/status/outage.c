@@ -562,7 +562,7 @@ const char *outage_news(const struct status *status, struct arena *arena)
     struct strbuf t = strbuf_of(buffer, sizeof buffer);
 
     if (lost.n == 0) {
-        return "The nodes cannot store changes";
+        return OUTAGE_NOBODY_DOWN;
     }
     advice_put_nodes(&t, status, &lost);
     return status_print(arena, "%s %s", buffer, lost.n == 1 ? "is down" : "are unreachable");
