@@ -17,7 +17,6 @@ enum {
     RETRY_MAX_MS = 60000,
     RECORDING_MS = 5000,       /* for a lasting run to record its loans before it ends */
     LONG_OFF_MS = 3600 * 1000, /* a recovery frees no address sooner */
-    LONG_ASK_MS = 40000,       /* spanning tree blocks a switch port for 30 s */
 };
 
 /* ---- The file */
@@ -170,7 +169,7 @@ static int64_t ask_ms(const struct replica *r)
     const struct instant last = wall_of(store_wall(r->store), store_cluster_time(r->store));
     const bool was_long_off = r->ops.wall(r->ops.data).ms - last.ms >= LONG_OFF_MS;
 
-    return was_long_off && !r->lasting.was_alone ? LONG_ASK_MS : REPLICA_ALONE_MS;
+    return was_long_off && !r->lasting.was_alone ? r->config.partner_wait_ms : REPLICA_ALONE_MS;
 }
 
 /* The partner would tell this node that it was replaced, removed or rolled back. It is probably

@@ -19,6 +19,7 @@ enum {
     PEER_TIMEOUT_MS = 1500,
     STATUS_MS = 250,
     INSTALL_MS = 60000,
+    PARTNER_WAIT_MS = 40000, /* spanning tree blocks a switch port for 30 s */
     COMMIT_MS = 20,
     COMMIT_PAUSE_MS = 50, /* between two database commits */
     SNAPSHOT_THRESHOLD = 16384,
@@ -101,6 +102,7 @@ static void set_defaults(struct replica_config *c)
     set_default(&c->peer_timeout_ms, PEER_TIMEOUT_MS);
     set_default(&c->status_ms, STATUS_MS);
     set_default(&c->install_ms, INSTALL_MS);
+    set_default(&c->partner_wait_ms, PARTNER_WAIT_MS);
     set_default(&c->snapshot_threshold, SNAPSHOT_THRESHOLD);
     set_default(&c->snapshot_trailing, SNAPSHOT_TRAILING);
 }

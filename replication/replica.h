@@ -55,10 +55,11 @@ struct replica_config {
     struct stopped_run stopped; /* saved from replica_end_run() */
     struct loans_file loans;    /* saved by replica_ops.write_loans; replica_new() copies it */
     /* Timeouts and limits. 0 selects the default given in the comment. */
-    unsigned election_ms, heartbeat_ms;             /* 500, 100 */
-    unsigned peer_timeout_ms;                       /* 1500 */
-    unsigned status_ms;                             /* 250 */
-    unsigned install_ms;                            /* 60000: until a lost snapshot is resent */
+    unsigned election_ms, heartbeat_ms; /* 500, 100 */
+    unsigned peer_timeout_ms;           /* 1500 */
+    unsigned status_ms;                 /* 250 */
+    unsigned install_ms;                /* 60000: until a lost snapshot is resent */
+    unsigned partner_wait_ms;           /* 40000: of a start that was long off (lasting.c) */
     unsigned snapshot_threshold, snapshot_trailing; /* 16384, 8192 entries; fewer if large */
 };
 

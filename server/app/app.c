@@ -490,6 +490,7 @@ static int open_host(struct app *a)
         config.replica.cluster, sizeof config.replica.cluster, "%s", node_text(c->cluster));
     app_list_members(a, config.replica.members);
     config.replica.asks_members = true;
+    config.replica.partner_wait_ms = c->partner_wait_ms;
     config.replica.is_just_recovered = a->has_switched;
     app_auto_tls_configure(a, &config);
     a->profile.installation = installation_detect();

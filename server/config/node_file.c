@@ -184,6 +184,9 @@ static const struct field cluster_fields[] = {
     { .name = "insecure",
       .read = walk_read_bool,
       .offset = offsetof(struct node_config, is_insecure) },
+    { .name = "partner-wait",
+      .read = walk_read_ms,
+      .offset = offsetof(struct node_config, partner_wait_ms) },
 };
 
 /* clang-format on */
@@ -247,8 +250,16 @@ static void check_tls(struct walk *w, yaml_node_t *node, const struct node_confi
 
 static void finish_cluster(struct walk *w, yaml_node_t *node, void *record)
 {
-    check_members(w, walk_find(w, node, "members"), record);
+    enum { WAIT_MIN_MS = 5000, WAIT_MAX_MS = 40000 };
+
+    const struct node_config *c = record;
+    const yaml_node_t *wait = walk_find(w, node, "partner-wait");
+
+    check_members(w, walk_find(w, node, "members"), c);
     check_tls(w, node, record);
+    if (wait != NULL && (c->partner_wait_ms < WAIT_MIN_MS || c->partner_wait_ms > WAIT_MAX_MS)) {
+        walk_problem(w, wait, "partner-wait: expected 5s to 40s");
+    }
 }
 
 /* The keys of `cluster` are members of node_config itself. */

@@ -68,8 +68,9 @@ struct node_config {
     uint32_t node;
     struct bytes data; /* the data directory */
     struct bytes cluster;
-    struct bytes listen; /* address of the peer port */
-    bool joins;          /* with an empty data directory, join an existing cluster */
+    struct bytes listen;      /* address of the peer port */
+    bool joins;               /* with an empty data directory, join an existing cluster */
+    uint32_t partner_wait_ms; /* 0: the default */
     unsigned n_members;
     const struct node_member *members; /* this node is one of them */
     bool is_plain;                     /* `tls: none`: plain TCP between nodes */

@@ -32,6 +32,7 @@ HEARD, TOLD = "2001:db8:1::/64", "2001:db8:2::/64"
 NAMED = {"heard": HEARD, "told": TOLD}
 SPARES = 20
 SILENCE_S = 8  # longer than a start looks for its partner
+DEFAULT_WAIT_S = 40  # unless it was off for an hour
 SETTINGS = f"""\
 names: {{zone: {ZONE}}}
 prefixes: [{{name: heard, from: lan, router: "fe80::ff:fe00:1"}}, {{name: told}}]
@@ -277,3 +278,16 @@ def test_a_damaged_or_missing_file_gives_no_lease_until_quorum_is_back(lab, desk
     assert new.obtain().yiaddr not in (address, borrower.address)
     assert wait_for(path.exists)
     no_crash(lab)
+
+
+def test_partner_wait_shortens_a_start_after_hours_off(lab, desk):
+    survivor = lab.nodes[2]
+    prepare(lab, SPARES)
+    cut_power(lab)
+    path = pathlib.Path(survivor.home, "node.yaml")
+    path.write_text(path.read_text().replace("\ncluster:\n", "\ncluster:\n  partner-wait: 5s\n"))
+    faults.make_skewable(lab, survivor)
+    with faults.skewed(lab, survivor, 2 * 3600 * 1000):
+        survivor.start()
+        assert RawClient(lab, desk).obtain(DEFAULT_WAIT_S - 2), survivor.log_text()[-3000:]
+    reunite(lab)

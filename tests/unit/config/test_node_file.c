@@ -367,6 +367,18 @@ TEST(plain_tcp_over_a_network_must_be_called_insecure)
         "word auto or none\n");
 }
 
+TEST(the_wait_for_a_partner_has_its_limits)
+{
+    CLEANUP(node_file_freep)
+    struct node_file *f = parse(CLUSTER_WITH("127.0.0.1", "  tls: none\n  partner-wait: 5s\n"));
+
+    assert_non_null(f);
+    assert_int_equal(f->value.partner_wait_ms, 5000);
+    assert_null(parse(CLUSTER_WITH("127.0.0.1", "  tls: none\n  partner-wait: 41s\n")));
+    assert_null(parse(CLUSTER_WITH("127.0.0.1", "  tls: none\n  partner-wait: none\n")));
+    assert_string_equal(told(), "node.yaml:8:17: partner-wait: expected 5s to 40s\n");
+}
+
 TEST(https_wants_an_address_and_its_three_files)
 {
     CLEANUP(node_file_freep)
@@ -410,6 +422,7 @@ int main(void)
         cmocka_unit_test(a_cluster_without_tls_is_told_how_to_get_it),
         cmocka_unit_test(plain_tcp_is_for_this_machine_alone),
         cmocka_unit_test(plain_tcp_over_a_network_must_be_called_insecure),
+        cmocka_unit_test(the_wait_for_a_partner_has_its_limits),
         cmocka_unit_test(https_wants_an_address_and_its_three_files),
     };
 
