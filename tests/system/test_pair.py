@@ -282,7 +282,7 @@ def test_a_damaged_or_missing_file_gives_no_lease_until_quorum_is_back(lab, desk
 
 def test_partner_wait_shortens_a_start_after_hours_off(lab, desk):
     survivor = lab.nodes[2]
-    prepare(lab, SPARES)
+    prepare(lab, 1)  # a node that has lost its file has no full stock for an hour
     cut_power(lab)
     path = pathlib.Path(survivor.home, "node.yaml")
     path.write_text(path.read_text().replace("\ncluster:\n", "\ncluster:\n  partner-wait: 5s\n"))
