@@ -173,7 +173,7 @@ def test_a_cluster_from_the_set_up_of_0_7_is_upgraded_under_load(nodes, tmp_path
                     loads.append(Rounds(lab, namespace, is_guest=True))
                     assert all_go_on(loads)
                     reunite(lab)
-                    assert is_recorded(either, [loads[-1].client])  # or the next failure would hit the only node that knows the loan
+                    assert is_recorded(either, [loads[-1].client])  # or the next kill may hit the only node with the loan
                 assert all_go_on(loads)
             first.wait_until(lambda status: status.get("feature_level_possible") == HIGHEST)
             first.ctl("upgrade", "finish")
