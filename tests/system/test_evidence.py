@@ -17,6 +17,7 @@ import faults
 import pytest
 from conftest import LEASEHOLD, ask_for_text, network, no_crash, offline_ca_lab
 from lab import PATIENCE_S, wait_for
+from receiver_servers import WebServer
 from segments import Segment, served
 from terminal import on_a_terminal
 from versions import HIGHEST, OLDER, restart
@@ -381,20 +382,28 @@ def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses(tmp_path):
         assert any(text.startswith("gw-a ") for text in told) and not any("ode 1" in text for text in told), told
 
 
-def test_a_program_gets_fixed_words_unless_it_takes_host_names(tmp_path):
+def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_path):
     fixed, named = tmp_path / "fixed", tmp_path / "named"
     for program in fixed, named:
         program.write_text('#!/bin/sh\necho "$LEASEHOLD_TITLE" >>"$0.titles"\n')
         program.chmod(0o755)
         program.with_suffix(".titles").touch()
-    with offline_ca_lab(2) as lab:
+    with offline_ca_lab(2) as lab, contextlib.ExitStack() as stack:
+        webs = [stack.enter_context(contextlib.closing(WebServer(node.namespace, 8080))) for node in lab.nodes.values()]
         lab.nodes[1].program = on_host_gw_a(tmp_path)
         lab.start("without-quorum: serve\n" + network(headroom="16h"),
                   f"notify: {{to: [{{program: {fixed}}}, {{program: {named}, host-names: yes}}]}}\n")
         assert wait_for(lab.nodes[2].has_spares)
+        lab.nodes[1].ctl("notify", "add", "ops", "webhook=http://127.0.0.1:8080/")
         lab.nodes[1].ctl("notify", "test")
         kill_the_first(lab)
-        for program, titles in ((fixed, {"lab: Test from node 1", "lab: gw-a is down: node 2 keeps serving clients"}),
-                                (named, {"lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over"})):
-            path = program.with_suffix(".titles")
-            assert wait_for(lambda t=titles, p=path: t <= set(p.read_text().splitlines()), 2 * PATIENCE_S), path.read_text()
+
+        def check(program, member, *titles):
+            def received():
+                return (set(program.with_suffix(".titles").read_text().splitlines()),
+                        {json.loads(request.body)[member] for web in webs for request in web.requests})
+
+            assert wait_for(lambda: all(got.issuperset(titles) for got in received()), 2 * PATIENCE_S), received()
+
+        check(fixed, "title", "lab: Test from node 1", "lab: gw-a is down: node 2 keeps serving clients")
+        check(named, "display_title", "lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over")

@@ -149,7 +149,8 @@ def test_a_receiver_of_node_yaml_is_notified_beside_those_of_the_cluster(site):
 
 def test_a_webhook(site):
     try_recipe(site, "webhook=", "tickets")
-    assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(site.page.block('"severity"')), f"Bearer {SECRET}")
+    shown = site.page.block('"severity"').replace("attic", "node 1")  # this host has no name of its own
+    assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(shown), f"Bearer {SECRET}")
 
 
 def test_home_assistant_gets_the_members_that_its_automation_reads(site):

@@ -31,7 +31,7 @@ static struct arena arena;
 static struct status status;
 static struct notify_alerts alerts;
 static struct schedule schedule;
-static struct message_context context = { &status, "https://10.0.0.2:8443/", &arena, false };
+static struct message_context context = { &status, "https://10.0.0.2:8443/", &arena };
 static const struct node_receiver everything = {
     .label = { (const uint8_t *)"mail x", 6 }
 };
@@ -62,7 +62,6 @@ static void load(const char *changes)
     status_read(&status_shape, json, &arena, &status);
     json_decref(json);
     memset(&schedule, 0, sizeof schedule);
-    context.has_fixed_words = false;
 }
 
 static void find(void)
@@ -235,7 +234,7 @@ static struct notification message_of_kind(enum alert_kind kind)
     alerts_about(&one, 1, "lan", "eth0");
     alerts_set_number(&one, "paused", 3);
     alerts_set_text(&one, "mac", "02:00:00:00:00:01");
-    alerts_set_text(&one, "news", context.has_fixed_words ? OUTAGE_NOBODY_DOWN : NULL);
+    alerts_set_text(&one, "news", status.majority ? OUTAGE_NOBODY_DOWN : NULL);
     alerts_set_flag(&one, "renews", status.outage.renews);
     alerts_set_flag(&one, "serves", status.outage.serves);
     alerts_raise(&one, kind);
@@ -279,31 +278,29 @@ TEST(no_alert_takes_more_than_forty_words)
     assert_true(is_short(message_of_kind(ALERT_IS_NO_MAJORITY)) && are_short);
 }
 
-TEST(a_program_gets_the_fixed_words)
+TEST(a_message_also_has_the_fixed_words)
 {
     json_t *events = parse("[{'kind': 'backup-answering', 'node': 3, 'peer': 1, 'network': 'lan'},"
                            " {'kind': 'peer-down', 'node': 3, 'peer': 1}]");
 
     load("{}");
-    context.has_fixed_words = true;
-    assert_string_equal(next_message(120).title, "office: Node 1 is unreachable");
+    assert_string_equal(next_message(120).fixed_title, "office: Node 1 is unreachable");
     status.members.at[0].fresh = status.networks.at[0].nodes.at[0].serving = true;
-    assert_string_equal(next_message(60).title, "office: Node 1 is back, after 2 minutes");
+    assert_string_equal(next_message(60).fixed_title, "office: Node 1 is back, after 2 minutes");
     assert_string_equal(
-        message_of_events(&context, events, 2, false).text,
+        message_of_events(&context, events, 2, false).fixed_text,
         "Node 3 began to answer in lan in place of the first node.\nNode 1 became unreachable.\n");
     json_decref(events);
     load("{'majority': false, 'outage': {'serves': true}}");
-    context.has_fixed_words = true;
     status.members.n = 2;
     assert_string_equal(
-        next_message(10).title, "office: attic is down: node 2 keeps serving clients");
+        next_message(10).fixed_title, "office: attic is down: node 2 keeps serving clients");
     status.majority = status.members.at[0].fresh = true;
-    assert_has(next_message(60).title, "office: Quorum is back, after ");
+    assert_has(next_message(60).fixed_title, "office: Quorum is back, after ");
     load("{'majority': false}");
-    context.has_fixed_words = status.members.at[0].fresh = true;
+    status.members.at[0].fresh = true;
     status.outage.renews = true;
-    assert_string_equal(next_message(10).title, "office: No quorum");
+    assert_string_equal(next_message(10).fixed_title, "office: No quorum");
 }
 
 /* Returns a value for each key that @phrase writes. */
@@ -339,9 +336,8 @@ TEST(no_released_word_has_changed_for_programs)
         (void)phrase_write(released[i].phrase, values, former);
         if (released[i].part == TITLE) {
             load("{}");
-            context.has_fixed_words = true;
             assert_string_equal(
-                message_of_kind(alert_kind_named(kind)).title + strlen("office: "), former);
+                message_of_kind(alert_kind_named(kind)).fixed_title + strlen("office: "), former);
         } else {
             const char *phrase =
                 released[i].part == END ? fixed_words_resolved(kind) : fixed_words_event(kind);
@@ -475,7 +471,7 @@ int main(void)
         cmocka_unit_test(a_lone_node_offers_to_go_on_while_it_still_has_addresses),
         cmocka_unit_test(the_keys_are_those_that_nodes_of_0_4_0_compute),
         cmocka_unit_test(no_alert_takes_more_than_forty_words),
-        cmocka_unit_test(a_program_gets_the_fixed_words),
+        cmocka_unit_test(a_message_also_has_the_fixed_words),
         cmocka_unit_test(no_released_word_has_changed_for_programs),
         cmocka_unit_test(a_cluster_that_is_being_set_up_gets_an_hour),
         cmocka_unit_test(many_alerts_fit_one_message),

@@ -6,7 +6,6 @@
 
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/common/node_hosts.h"
-#include "server/manage/admin/notifier/fixed_words.h"
 
 /* POST /v1/notify:test: sends a test message to all receivers at once, past the queues and rate
  * limits of real notifications. */
@@ -84,27 +83,28 @@ static void test_receivers(const struct tested *tested, int stop_fd, struct tria
 {
     const struct node_config *c = &tested->config;
     char title[NOTIFICATION_TITLE_MAX], fixed_title[NOTIFICATION_TITLE_MAX];
+    const char *text = "Notifications from this node reach you. There is nothing to do.";
     char link[NOTIFY_LINK_MAX + 1];
     const struct notification_item item = { .kind = "test", .state = NOTIFICATION_EVENT };
     const struct notification message = {
         .cluster = node_text(c->cluster),
         .node = c->node,
         .title = title,
-        .text = "Notifications from this node reach you. There is nothing to do.",
+        .text = text,
         .link = node_dashboard_link(c, tested->https, link),
         .n_items = 1,
         .items = &item,
+        .fixed_title = fixed_title,
+        .fixed_text = text,
     };
-    struct notification fixed = message;
 
     (void)snprintf(title, sizeof title, "%s: Test from %s", message.cluster, tested->name);
     (void)snprintf(fixed_title, sizeof title, "%s: Test from node %u", message.cluster, c->node);
-    fixed.title = fixed_title;
     ret_trials->n = tested->list.n;
     for (unsigned i = 0; i < ret_trials->n; i++) {
         ret_trials->at[i] = (struct trial){
             .to = tested->list.at[i],
-            .message = fixed_words_are_for(&tested->list.at[i].receiver) ? &fixed : &message,
+            .message = &message,
             .stop_fd = stop_fd,
         };
     }

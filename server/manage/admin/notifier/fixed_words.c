@@ -52,11 +52,6 @@ static const char *find(const struct words *w, const char *kind, const char *oth
     return w->kind == NULL ? otherwise : w->phrase;
 }
 
-bool fixed_words_are_for(const struct node_receiver *r)
-{
-    return r->kind == RECEIVER_PROGRAM && !r->takes_host_names;
-}
-
 /* An alert outlives its status, so what its title says of an outage is read from there: who is
  * down, and after a colon that this node serves. */
 static void set_outage(json_t *values, const char *title)
@@ -71,7 +66,8 @@ static void set_outage(json_t *values, const char *title)
 
 const char *fixed_words_title(const struct notify_alert *a, char out[PHRASE_MAX])
 {
-    const char *own = alert_spec(alert_kind_named(a->kind))->title;
+    const enum alert_kind kind = alert_kind_named(a->kind);
+    const char *own = alert_spec(kind)->title;
     const char *phrase = find(titles, a->kind, strstr(own, "node}") == NULL ? NULL : own);
 
     if (phrase == NULL) {
@@ -83,7 +79,9 @@ const char *fixed_words_title(const struct notify_alert *a, char out[PHRASE_MAX]
     (void)json_object_set_new(values, "node", json_integer(a->node));
     (void)json_object_set_new(values, "network", rows_text(a->network));
     (void)json_object_set_new(values, "subject", rows_text(a->subject));
-    set_outage(values, a->title);
+    if (kind == ALERT_IS_NO_MAJORITY) {
+        set_outage(values, a->title);
+    }
     (void)phrase_write(phrase, values, out);
     json_decref(values);
     return out;

@@ -19,21 +19,25 @@ enum {
     PART_MAX = 160,
 };
 
+enum wording { FOR_PEOPLE, FIXED };
+
 static const char *copy(const struct message_context *c, const char *text)
 {
     return text[0] == '\0' ? NULL : status_text(c->arena, bytes_of_text(text));
 }
 
-static struct notification finish(
-    const struct message_context *c, const char *title, const struct strbuf *t)
+static struct notification empty_message(const struct message_context *c)
 {
     return (struct notification){
         .cluster = copy(c, c->status->cluster),
         .node = (uint32_t)c->status->node,
-        .title = status_print(c->arena, "%s: %s", c->status->cluster, title),
-        .text = copy(c, t->at),
         .link = copy(c, c->link),
     };
+}
+
+static const char *title_of(const struct message_context *c, const struct strbuf *headline)
+{
+    return status_print(c->arena, "%s: %s", c->status->cluster, headline->at);
 }
 
 /* ---- Alerts */
@@ -60,11 +64,14 @@ static bool is_over(const struct schedule_item *item)
 }
 
 static void put_headline(
-    struct strbuf *t, const struct message_context *c, const struct schedule_item *item)
+    struct strbuf *t,
+    const struct message_context *c,
+    const struct schedule_item *item,
+    enum wording wording)
 {
     const struct schedule_entry *e = item->entry;
     char duration[PART_MAX], resolved[PHRASE_MAX], fixed[PHRASE_MAX];
-    const char *title = c->has_fixed_words ? fixed_words_title(&e->alert, fixed) : e->alert.title;
+    const char *title = wording == FIXED ? fixed_words_title(&e->alert, fixed) : e->alert.title;
 
     if (!is_over(item)) {
         strbuf_printf(t, "%s%s", item->news == NEWS_REMINDER ? "Still: " : "", title);
@@ -72,7 +79,7 @@ static void put_headline(
     }
     if (item->news == NEWS_MISSED) {
         strbuf_printf(t, "Came and went: %s", title);
-    } else if (notify_resolved(c->status, &e->alert, c->has_fixed_words, resolved)) {
+    } else if (notify_resolved(c->status, &e->alert, wording == FIXED, resolved)) {
         strbuf_printf(t, "%s", resolved);
     } else {
         strbuf_printf(t, "Resolved: %s", title);
@@ -104,46 +111,56 @@ static void put_origin(
     strbuf_printf(t, ".\n");
 }
 
-static void put_alerts(
-    struct strbuf *t, const struct message_context *c, const struct schedule_batch *batch)
+static const char *title_of_alerts(
+    const struct message_context *c, const struct schedule_batch *batch, enum wording wording)
 {
+    char buffer[NOTIFICATION_TEXT_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    put_headline(&t, c, &batch->items[0], wording);
+    if (batch->n > 1) {
+        strbuf_printf(&t, " (and %u more)", batch->n - 1);
+    }
+    return title_of(c, &t);
+}
+
+static const char *text_of_alerts(
+    const struct message_context *c, const struct schedule_batch *batch, enum wording wording)
+{
+    char buffer[NOTIFICATION_TEXT_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
     const struct schedule_entry *first = batch->items[0].entry;
     const bool is_open = !is_over(&batch->items[0]);
 
-    strbuf_printf(t, "%s\n", is_open ? first->alert.effect : c->status->verdict.clients);
+    strbuf_printf(&t, "%s\n", is_open ? first->alert.effect : c->status->verdict.clients);
     if (is_open) {
-        put_origin(t, c, first);
-        strbuf_printf(t, "%s\n", first->alert.step);
+        put_origin(&t, c, first);
+        strbuf_printf(&t, "%s\n", first->alert.step);
     }
     for (unsigned i = 1; i < batch->n && i < ALERTS_LISTED; i++) {
-        strbuf_printf(t, "%s", i == 1 ? "\n" : "");
-        put_headline(t, c, &batch->items[i]);
-        strbuf_printf(t, ".\n");
+        strbuf_printf(&t, "%s", i == 1 ? "\n" : "");
+        put_headline(&t, c, &batch->items[i], wording);
+        strbuf_printf(&t, ".\n");
     }
     if (batch->n > ALERTS_LISTED) {
-        strbuf_printf(t, "And %u more.\n", batch->n - ALERTS_LISTED);
+        strbuf_printf(&t, "And %u more.\n", batch->n - ALERTS_LISTED);
     }
     if (is_open && c->link[0] == '\0') {
-        strbuf_printf(t, "\nMore: `leasehold status`\n");
+        strbuf_printf(&t, "\nMore: `leasehold status`\n");
     }
+    return copy(c, buffer);
 }
 
 struct notification message_of_alerts(
     const struct message_context *c, const struct schedule_batch *batch)
 {
     struct notification_item *items = arena_array(c->arena, batch->n, sizeof *items);
-    char title_buffer[NOTIFICATION_TEXT_MAX], text_buffer[NOTIFICATION_TEXT_MAX];
-    struct strbuf title = strbuf_of(title_buffer, sizeof title_buffer);
-    struct strbuf text = strbuf_of(text_buffer, sizeof text_buffer);
+    struct notification n = empty_message(c);
 
-    put_headline(&title, c, &batch->items[0]);
-    if (batch->n > 1) {
-        strbuf_printf(&title, " (and %u more)", batch->n - 1);
-    }
-    put_alerts(&text, c, batch);
-
-    struct notification n = finish(c, title.at, &text);
-
+    n.title = title_of_alerts(c, batch, FOR_PEOPLE);
+    n.text = text_of_alerts(c, batch, FOR_PEOPLE);
+    n.fixed_title = title_of_alerts(c, batch, FIXED);
+    n.fixed_text = text_of_alerts(c, batch, FIXED);
     n.severity = batch->is_critical          ? NOTIFICATION_CRITICAL
                  : is_over(&batch->items[0]) ? NOTIFICATION_INFO
                                              : NOTIFICATION_WARNING;
@@ -204,40 +221,55 @@ static void quote_values(json_t *values)
     }
 }
 
-static json_t *sentence_of(const struct message_context *c, const json_t *values)
+/* The lines of the events of a message, in both wordings. */
+struct event_list {
+    struct node_hosts nodes;
+    struct strbuf for_people, fixed;
+};
+
+/* Takes the reference of @sentence, which may be NULL. */
+static void put_sentence(struct strbuf *t, json_t *sentence)
 {
-    if (c->has_fixed_words) {
-        return event_sentence_by(
-            fixed_words_event(member_text(values, "kind")), values, &(struct node_hosts){ .n = 0 });
-    }
-
-    const struct node_hosts nodes = advice_names(c->status);
-
-    return event_sentence(values, &nodes);
+    strbuf_printf(t, "%s\n", sentence == NULL ? "" : json_string_value(sentence));
+    json_decref(sentence);
 }
 
-static void put_event(struct strbuf *t, const struct message_context *c, const json_t *event)
+static void put_event(struct event_list *list, const json_t *event)
 {
+    static const struct node_hosts no_names = { .n = 0 };
     json_t *values = json_deep_copy(event);
     char line[PHRASE_MAX];
 
     quote_values(values);
     if (is_new_client(event)) {
-        strbuf_printf(
-            t,
-            "%s\n",
-            phrase_write(
-                "New client in {network}: [{name}, ]{address}[, MAC address {hw_address}][ "
-                "({vendor})].",
-                values,
-                line));
+        (void)phrase_write(
+            "New client in {network}: [{name}, ]{address}[, MAC address {hw_address}][ "
+            "({vendor})].",
+            values,
+            line);
+        strbuf_printf(&list->for_people, "%s\n", line);
+        strbuf_printf(&list->fixed, "%s\n", line);
     } else {
-        json_t *sentence = sentence_of(c, values);
+        const char *phrase = fixed_words_event(member_text(values, "kind"));
 
-        strbuf_printf(t, "%s\n", sentence == NULL ? "" : json_string_value(sentence));
-        json_decref(sentence);
+        put_sentence(&list->for_people, event_sentence(values, &list->nodes));
+        put_sentence(&list->fixed, event_sentence_by(phrase, values, &no_names));
     }
     json_decref(values);
+}
+
+static bool has_room(const struct event_list *list)
+{
+    return list->for_people.n < LIST_MAX && list->fixed.n < LIST_MAX;
+}
+
+static const char *text_of_events(
+    const struct message_context *c, struct strbuf *lines, uint64_t n_unlisted)
+{
+    if (n_unlisted > 0) {
+        strbuf_printf(lines, "And %llu more.\n", (unsigned long long)n_unlisted);
+    }
+    return copy(c, lines->at);
 }
 
 static struct notification_item item_of_event(const struct message_context *c, const json_t *event)
@@ -261,19 +293,20 @@ struct notification message_of_events(
 {
     struct notification_item *items = arena_array(c->arena, json_array_size(events), sizeof *items);
     const json_t *first = json_array_get(events, 0);
-    char title_buffer[NOTIFICATION_TEXT_MAX], text_buffer[NOTIFICATION_TEXT_MAX];
-    struct strbuf title = strbuf_of(title_buffer, sizeof title_buffer);
-    struct strbuf text = strbuf_of(text_buffer, sizeof text_buffer);
+    char headline[PART_MAX], for_people[NOTIFICATION_TEXT_MAX], fixed[NOTIFICATION_TEXT_MAX];
+    struct strbuf title = strbuf_of(headline, sizeof headline);
+    struct event_list list = {
+        .nodes = advice_names(c->status),
+        .for_people = strbuf_of(for_people, sizeof for_people),
+        .fixed = strbuf_of(fixed, sizeof fixed),
+    };
     unsigned n_listed = 0;
 
-    for (; items != NULL && n_listed < json_array_size(events) && text.n < LIST_MAX; n_listed++) {
+    for (; items != NULL && n_listed < json_array_size(events) && has_room(&list); n_listed++) {
         const json_t *event = json_array_get(events, n_listed);
 
-        put_event(&text, c, event);
+        put_event(&list, event);
         items[n_listed] = item_of_event(c, event);
-    }
-    if (n_total > n_listed) {
-        strbuf_printf(&text, "And %llu more.\n", (unsigned long long)(n_total - n_listed));
     }
     if (n_total > 1) {
         strbuf_printf(
@@ -284,8 +317,11 @@ struct notification message_of_events(
         strbuf_printf(&title, "Event %s", member_text(first, "kind"));
     }
 
-    struct notification n = finish(c, title.at, &text);
+    struct notification n = empty_message(c);
 
+    n.title = n.fixed_title = title_of(c, &title);
+    n.text = text_of_events(c, &list.for_people, n_total - n_listed);
+    n.fixed_text = text_of_events(c, &list.fixed, n_total - n_listed);
     n.severity = NOTIFICATION_INFO;
     n.items = items;
     n.n_items = n_listed;

@@ -5,13 +5,13 @@
 #include "server/services/notify/schedule/schedule.h"
 
 /* Writes the notifications for alerts and for events. Pure. Their memory comes from @arena, which
- * the caller checks for exhaustion; they do not refer to the other arguments. */
+ * the caller checks for exhaustion; they do not refer to the other arguments. Each is written
+ * twice: for people, and in the fixed words (fixed_words.h). */
 
 struct message_context {
     const struct status *status;
     const char *link; /* to the dashboard; "": none */
     struct arena *arena;
-    bool has_fixed_words; /* fixed_words.h */
 };
 
 /* For the first alert, in at most 40 words: what it means for clients, the host and the time, and

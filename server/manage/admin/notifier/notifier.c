@@ -14,7 +14,6 @@
 #include "server/manage/admin/http/certificate.h"
 #include "server/manage/admin/notifier/delivery.h"
 #include "server/manage/admin/notifier/event_rows.h"
-#include "server/manage/admin/notifier/fixed_words.h"
 #include "server/manage/admin/notifier/message.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/notifier/saved.h"
@@ -316,9 +315,7 @@ static void start_delivery(struct notifier *n, unsigned i, const struct status *
     struct channel *c = &n->channels[i];
     struct schedule *s = &n->schedules[i];
     struct delivery *d = &c->delivery;
-    const struct message_context context = {
-        status, n->link, &d->arena, fixed_words_are_for(&d->to.receiver)
-    };
+    const struct message_context context = { status, n->link, &d->arena };
     struct event_rows events;
 
     arena_reset(&d->arena);

@@ -42,15 +42,16 @@ static json_t *item_json(const struct notification_item *item)
 
 char *format_webhook(const struct notification *n)
 {
-    struct notification_texts t;
+    struct notification_texts t, fixed;
     json_t *items = json_array();
 
     notification_texts(n, &t);
+    notification_fixed_texts(n, &fixed);
     for (unsigned i = 0; i < n->n_items; i++) {
         (void)json_array_append_new(items, item_json(&n->items[i]));
     }
     return sending_dump(json_pack(
-        "{s:s?, s:I, s:s, s:s, s:s, s:s?, s:o}",
+        "{s:s?, s:I, s:s, s:s, s:s, s:s, s:s, s:s?, s:o}",
         "cluster",
         n->cluster,
         "node",
@@ -58,8 +59,12 @@ char *format_webhook(const struct notification *n)
         "severity",
         notification_severity_name(n->severity),
         "title",
-        t.title,
+        fixed.title,
         "message",
+        fixed.text,
+        "display_title",
+        t.title,
+        "display_message",
         t.text,
         "link",
         t.link[0] == '\0' ? NULL : t.link,
