@@ -197,6 +197,16 @@ def ask_for_text(node, method, path, body=None, headers=None):
     return request(node.socket, method, path, body, headers)
 
 
+def name_host(node, name):
+    """Before the node's start: it runs on a host that is called @name."""
+    script = os.path.join(node.lab.folder, name)
+    with open(script, "w") as f:
+        f.write("#!/bin/sh\n"
+                f"""exec /usr/bin/unshare --uts /bin/sh -ec '/bin/hostname {name}; exec "$@"' - {node.program} "$@"\n""")
+    os.chmod(script, 0o755)
+    node.program = script
+
+
 def usual_lab(nodes=3, families="4"):
     """Hosts of which start() makes a cluster as users do, by `setup` and `join`."""
     return UsualLab(LEASEHOLD, nodes, families=families)

@@ -15,7 +15,7 @@ import time
 
 import faults
 import pytest
-from conftest import LEASEHOLD, ask_for_text, network, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, ask_for_text, name_host, network, no_crash, offline_ca_lab
 from lab import PATIENCE_S, wait_for
 from receiver_servers import WebServer
 from segments import Segment, served
@@ -356,17 +356,10 @@ def test_each_relay_is_judged_by_itself():
         no_crash(lab)
 
 
-def on_host_gw_a(folder):
-    script = folder / "gw-a"
-    script.write_text(f"#!/bin/sh\nexec unshare --uts sh -c 'hostname gw-a && exec \"$@\"' - {LEASEHOLD} \"$@\"\n")
-    script.chmod(0o755)
-    return str(script)
-
-
-def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses(tmp_path):
+def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses():
     with offline_ca_lab(2) as lab:
         first, last = lab.nodes.values()
-        first.program = on_host_gw_a(tmp_path)
+        name_host(first, "gw-a")
         lab.start("without-quorum: serve\n" + network(headroom="16h") + "    service-address: 192.168.77.250\n")
         last.wait_until(lambda status: any(t["holds_service_address"] for t in status["service"][0]["nodes"]))
         shown = on_a_terminal(80, "status", "--socket", last.socket)
@@ -390,7 +383,7 @@ def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_pa
         program.with_suffix(".titles").touch()
     with offline_ca_lab(2) as lab, contextlib.ExitStack() as stack:
         webs = [stack.enter_context(contextlib.closing(WebServer(node.namespace, 8080))) for node in lab.nodes.values()]
-        lab.nodes[1].program = on_host_gw_a(tmp_path)
+        name_host(lab.nodes[1], "gw-a")
         lab.start("without-quorum: serve\n" + network(headroom="16h"),
                   f"notify: {{to: [{{program: {fixed}}}, {{program: {named}, host-names: yes}}]}}\n")
         assert wait_for(lab.nodes[2].has_spares)

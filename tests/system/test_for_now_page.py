@@ -10,7 +10,7 @@ import time
 
 import faults
 from browser import Browser, Keys
-from conftest import LEASEHOLD, no_crash, usual_lab
+from conftest import name_host, no_crash, usual_lab
 from first_start import PASSWORD
 from for_now import WireWatch, assert_whole, roles
 from lab import LAN, PATIENCE_S, wait_for
@@ -29,10 +29,6 @@ add address={LAN}.0/24 dns-server={LAN}.254 gateway={LAN}.254
 /ip dhcp-server lease
 add address={LAN}.12 comment=Kyocera mac-address={PRINTER} server=lan
 """
-NAMED_HOST = f"""\
-#!/bin/sh
-exec /usr/bin/unshare --uts /bin/sh -ec '/bin/hostname {{name}}; exec "$@"' - {LEASEHOLD} "$@"
-"""
 
 
 def write(lab, name, text):
@@ -45,7 +41,7 @@ def write(lab, name, text):
 def set_up(lab):
     first, second = lab.nodes.values()
     for node, name in (first, "gw-a"), (second, "gw-b"):
-        node.program = write(lab, name, NAMED_HOST.format(name=name))
+        name_host(node, name)
         faults.make_skipping(lab, node)
     exports = write(lab, "a.rsc", EXPORT.format(delay="")), write(lab, "b.rsc", EXPORT.format(delay="delay-threshold=5s "))
     first.begin("setup", *exports, "--interface", "lan0", "--password-file", write(lab, "password", PASSWORD), "--force")

@@ -12,7 +12,7 @@ import struct
 
 from accessibility import fetch_axe, violations
 from browser import Browser, visit
-from conftest import LEASEHOLD, no_crash, usual_lab
+from conftest import name_host, no_crash, usual_lab
 from lab import DHCRELAY, PATIENCE_S, wait_for
 from pair import prepare
 from rawclient import ACK, DISCOVER, OFFER, RawClient
@@ -21,10 +21,6 @@ from receiver_servers import WebServer
 WIDTH, HEIGHT = 1280, 524
 BYTES_MAX = 120_000  # every refresh stays in the repository's history
 NAMES = {1: "gw-a", 2: "gw-b"}
-HOST = """\
-#!/bin/sh
-exec /usr/bin/unshare --uts /bin/sh -c '/bin/hostname {name} && exec "$@"' - {program} "$@"
-"""
 NETWORK = """\
 - name: {name}
   delay-threshold: [{{node: 2, value: 10s}}]
@@ -77,10 +73,7 @@ window.fetch = (path, how) => real(path, how).then(async (answer) => {
 
 def start_pair(lab):
     for number, node in lab.nodes.items():
-        script = pathlib.Path(lab.folder, NAMES[number])
-        script.write_text(HOST.format(name=NAMES[number], program=LEASEHOLD))
-        script.chmod(0o755)
-        node.program = str(script)
+        name_host(node, NAMES[number])
         lab.ip(node.namespace, "route", "add", "default", "via", "192.168.77.254")
     lab.start("networks:\n" + "".join(NETWORK.format(name=name, net=net) for name, (net, _, _) in NETWORKS.items()))
     for vlan in VLANS:
