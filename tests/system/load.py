@@ -35,7 +35,8 @@ class Load(threading.Thread):
         while not self.client_ends.is_set():
             self.ask(lambda: self.client.obtain(4, retry=4))
             self.client_ends.wait(0.05)
-            self.ask(lambda: self.client.rebind(4))
+            if self.client.address:
+                self.ask(lambda: self.client.rebind(4))
             self.client_ends.wait(0.05)
 
     def end(self):

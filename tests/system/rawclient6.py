@@ -7,7 +7,6 @@
         Client6(cable, via=Relay6(cable, link="2001:db8:9::1")).obtain()
 """
 import itertools
-import os
 import queue
 import random
 import socket
@@ -18,17 +17,13 @@ import time
 from dhcp6 import (ADVERTISE, CLIENT_ID, CONFIRM, DECLINE, ELAPSED, REBIND, RELEASE, RENEW, REQUEST, SERVER_ID, SOLICIT, Message,
                    duid_uuid, encode, envelope, ia_na, message, packed, text, u16s)
 from lab import LAN6, PATIENCE_S
-from rawclient import checksum
+from rawclient import checksum, new_mac
 
 ON_LINK, IN_SITE = "ff02::1:2", "ff05::1:3"  # all relays and servers; all servers
 UDP, FRAGMENT, ICMP = 17, 44, 58
 PIECE = 1232
 REPEAT_S = 1.0
 _xids = itertools.count(0x100000)  # random ones would meet now and then, and share their answers
-
-
-def new_mac():
-    return b"\2" + os.urandom(5)
 
 
 def link_local_of(mac):

@@ -3,8 +3,8 @@ import pytest
 from conftest import serving
 from dhcp6 import INTERFACE_ID, duid_llt, ia_pd
 from lab import wait_for
-from rawclient import RawClient
-from rawclient6 import ICMP, link_local_of, new_mac
+from rawclient import RawClient, new_mac
+from rawclient6 import ICMP, link_local_of
 from rules6 import plugged_in
 
 SETTINGS = """\

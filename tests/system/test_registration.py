@@ -11,8 +11,7 @@ from dhcp6 import (ADDR_REG_ENABLE, ADDR_REG_INFORM, ADDR_REG_REPLY, CLIENT_ID, 
 from https import add_tokens
 from lab import LAN, LAN6, wait_for
 from openapi import check
-from rawclient import ACK, RawClient
-from rawclient6 import new_mac
+from rawclient import ACK, RawClient, new_mac
 from rules6 import plugged_in
 
 SETTINGS = f"""\

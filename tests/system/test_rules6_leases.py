@@ -9,7 +9,8 @@ from dhcp6 import (ADVERTISE, CLIENT_ID, CONFIRM, DECLINE, DNS_SERVERS, IA_NA, I
                    RENEW, REPLY, REQUEST, SERVER_ID, SOLICIT, STATUS, SUCCESS, duid_ll, duid_llt, duid_uuid, ia_na, ia_pd, is_in,
                    message, oro, packed)
 from lab import wait_for
-from rawclient6 import REPEAT_S, new_mac
+from rawclient import new_mac
+from rawclient6 import REPEAT_S
 from rules6 import ask_octets, has_none_available, plugged_in
 
 lab = serving("without-quorum: renew\n" + SETTINGS, families="46")  # its tests empty small pools, and reuse what was released

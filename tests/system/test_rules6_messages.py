@@ -9,7 +9,7 @@ from dhcp6 import (ADVERTISE, BOOT_FILE_URL, CLIENT_ID, CONFIRM, DECLINE, DNS_SE
                    IA_PREFIX, IA_TA, INFORMATION_REQUEST, NEVER, REBIND, RELEASE, RENEW, REPLY, REQUEST, SERVER_ID, SOLICIT,
                    SOL_MAX_RT, UNICAST, duid_ll, duid_llt, encode, ia_na, ia_pd, labels, message, oro, packed, u16s)
 from lab import wait_for
-from rawclient6 import new_mac
+from rawclient import new_mac
 from rules6 import ask_octets, plugged_in
 
 lab = serving(SETTINGS, families="46")

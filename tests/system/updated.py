@@ -16,7 +16,7 @@ import time
 from dns_servers import Bind, Knot, PowerDns, add_host, empty_zone
 from lab import LAN, PATIENCE_S, Inside, Node, run, wait_for
 from old_servers import UNPACKED, surroundings
-from rawclient import ACK, COOKIE, DISCOVER, NAK, OFFER, RELEASE, REQUEST, Reply
+from rawclient import ACK, COOKIE, DISCOVER, NAK, OFFER, RELEASE, REQUEST, Reply, new_mac
 
 KINDS = ("bind", "knot", "powerdns")
 RELAY = f"{LAN}.240"
@@ -143,7 +143,7 @@ class Machine:
 
     def __init__(self, site, name, mac=None):
         self.site, self.name = site, name
-        self.mac = mac or bytes([2]) + os.urandom(5)
+        self.mac = mac or new_mac()
         self.address = self.server = self.acked_at = None
 
     def message(self, kind, xid, options=(), ciaddr="0.0.0.0"):
