@@ -236,7 +236,8 @@ def test_faults_of_a_network(family, scope):
 
 
 def test_a_standby_is_not_proven_by_a_client_that_took_the_offer_of_its_peer():
-    """After one lost request, both nodes answer for a moment, and a DHCPv6 client does not say whose offer it takes."""
+    """After a lost request, both nodes answer for a moment, and a DHCPv6 client does not say whose offer it takes. Here the
+    first node loses every second request, so that it is skipped most of the time."""
     with offline_ca_lab(2, families="46") as lab, contextlib.closing(Segment(lab, 1, 6, "net", True)) as s:
         s.keys, standby, servers = STANDBY, lab.nodes[2], s.relays[f"{s.far}1"]
         start(lab, [s])
@@ -247,7 +248,7 @@ def test_a_standby_is_not_proven_by_a_client_that_took_the_offer_of_its_peer():
             assert not s.serves(0.9)
             servers.append(f"{s.near}1")
             assert s.serves(PATIENCE_S)
-            return "kind=request answer=reply" in standby.log_text()
+            return standby.log_text().count("kind=request answer=reply") >= 4
 
         assert wait_for(both_have_answered, 2 * PATIENCE_S)
         assert not wait_for(lambda: any(takeover(status, s.name) == YES for status in statuses(lab)), 4)

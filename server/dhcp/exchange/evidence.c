@@ -137,19 +137,18 @@ static void note_peers(struct exchanges *x, struct path *p, const struct serving
     }
 }
 
-/* Asks whom this node would skip for another request on @p. */
-static void note_skipped(struct exchanges *x, struct path *p)
+/* Counts the peers that have stayed away from @p. One that loses some of a relay's messages has
+ * not, although it may be skipped whenever this looks. */
+static void note_skipped(struct exchanges *x, struct path *p, struct instant now)
 {
-    const bool is_relayed = p->key.relay.n > 0;
-    const struct arrival arrival = { .network = p->link,
-                                     .was_broadcast = true,
-                                     .is_ipv6 = p->key.is_ipv6 };
-    const struct exchange_ingress ingress = { .source = p->source,
-                                              .is_relayed = is_relayed,
-                                              .names_link = is_relayed };
     struct serving_view view;
 
-    exchange_serving(x, &arrival, &ingress, &view);
+    exchange_network_serving(x, p->key.is_ipv6, p->link, &view);
+    if (p->key.relay.n > 0) {
+        serving_view_for_relay(&view);
+        reachability_apply_since(
+            x->reachability, p->source, instant_add_ms(now, -EVALUATED_MS), &view);
+    }
     evidence_still_skipped(x->evidence, p, x->self, count_skipped(&view));
 }
 
@@ -168,7 +167,7 @@ void exchange_evidence_tick(
         }
         if (is_recent) {
             note_peers(x, p, members);
-            note_skipped(x, p);
+            note_skipped(x, p, now);
         }
         i++;
     }

@@ -176,6 +176,32 @@ TEST(a_node_that_a_relay_does_not_reach_does_not_serve_its_clients)
     assert_true(reachability_is_unreachable(reachability, relay, UNREACHED));
 }
 
+/* Returns whether UNREACHED may have answered a client of the relay in the last @ms. */
+static bool may_have_answered(int64_t ms)
+{
+    struct serving_view view = { .n = 1, .nodes = { { .node = UNREACHED, .is_serving = true } } };
+
+    reachability_apply_since(reachability, relay, (struct instant){ now - ms }, &view);
+    return view.nodes[0].is_serving;
+}
+
+TEST(a_node_that_misses_only_some_messages_of_a_relay_has_not_stayed_away)
+{
+    struct gossip all;
+
+    hear(relay);
+    reachability_gossip_fill(reachability, &all);
+    tell(UNREACHED, &all);
+    hear(relay);
+    pass(2000);
+    assert_true(may_have_answered(2000));
+    assert_false(may_have_answered(1999));
+    tell(UNREACHED, &(struct gossip){ .sampling = 0 }); /* it is behind with reading */
+    assert_true(may_have_answered(1999));
+    hear_some(relay, 3);
+    assert_false(may_have_answered(60000)); /* unreachable */
+}
+
 /* A relay that knows the service address, which one node has at a time. */
 TEST(of_what_is_sent_to_one_node_only_those_count_that_hear_the_relay_all_the_same)
 {
@@ -272,6 +298,7 @@ int main(void)
         CASE(a_node_that_does_not_report_what_it_receives_counts_as_reachable),
         CASE(a_node_that_is_silent_is_not_judged),
         CASE(a_node_that_a_relay_does_not_reach_does_not_serve_its_clients),
+        CASE(a_node_that_misses_only_some_messages_of_a_relay_has_not_stayed_away),
         CASE(of_what_is_sent_to_one_node_only_those_count_that_hear_the_relay_all_the_same),
         CASE(two_misses_are_a_doubt_and_three_a_fault),
         CASE(under_load_a_few_marks_tell),

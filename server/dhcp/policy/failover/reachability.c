@@ -55,6 +55,7 @@ struct missing {
     bool receives; /* it has received one; of a relay, the last evaluated one */
     bool misses;   /* it lacks the last evaluated message of a relay */
     struct instant since;
+    struct instant received_at; /* of the last message that both nodes have received */
 };
 
 struct source {
@@ -239,7 +240,8 @@ void reachability_gossip_received(
 
         if (names(gossip, m->mark)) {
             m->received_by |= (uint16_t)(1u << index);
-            take_slot(h, m->source)->by[index] = (struct missing){ .receives = true };
+            take_slot(h, m->source)->by[index] =
+                (struct missing){ .receives = true, .received_at = m->at };
         }
     }
 }
@@ -397,5 +399,19 @@ void reachability_apply(
         n->is_serving =
             n->is_serving &&
             (n->is_self || (counts && !reachability_is_unreachable(h, source, n->node)));
+    }
+}
+
+void reachability_apply_since(
+    const struct reachability *h, uint64_t source, struct instant since, struct serving_view *view)
+{
+    for (struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        const struct missing *m = of_relay(h, source, n->node);
+        const bool stays_away = m != NULL && m->misses && instant_before(m->received_at, since) &&
+                                h->peers[find_peer(h, n->node)].sampling > 0;
+
+        if (stays_away || reachability_is_unreachable(h, source, n->node)) {
+            n->is_serving = false;
+        }
     }
 }

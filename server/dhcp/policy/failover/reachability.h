@@ -95,4 +95,9 @@ struct reachability_grades reachability_grades(
 void reachability_apply(
     const struct reachability *h, uint64_t source, bool is_for_one, struct serving_view *view);
 
+/* The same for messages to all nodes, but keeps the peers that may have answered one since @since:
+ * those that have missed only some, and those that send no marks. */
+void reachability_apply_since(
+    const struct reachability *h, uint64_t source, struct instant since, struct serving_view *view);
+
 #endif
