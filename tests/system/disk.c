@@ -3,8 +3,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/aio_abi.h>
 #include <pthread.h>
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +22,7 @@
  *
  * The file named by DISK_FILE holds an int32_t that may change at any time: an errno, as EIO, or
  * EROFS as after an emergency remount; 0 for a disk that works; HANGS or SLOW below. It hits what
- * changes files whose path begins with DISK_DIR, also those that were open before, and what
+ * changes files whose path begins with DISK_FOLDER, also those that were open before, and what
  * libraft writes by io_submit(2). The kernels of the tests have no device mapper.
  */
 enum {
@@ -39,7 +41,7 @@ static const int32_t no_fault;
 /* What was submitted to a disk that hangs or is slow. */
 static struct {
     long context;
-    void *iocb;
+    struct iocb *iocb;
 } waiting[WAITING_MAX];
 
 static unsigned n_submitted, n_carried_out;
@@ -61,12 +63,24 @@ static void wait_for_disk(int is_flush)
     }
 }
 
+/*
+ * The kernel may refuse a write with RWF_NOWAIT before it reaches the disk, and libraft then
+ * repeats it without that flag. A slow disk takes its time only once for the two.
+ */
 static void *carry_out(void *unused)
 {
+    bool was_nowait = false;
+
     NEXT(long (*)(long, ...), "syscall")
     for (;; (void)usleep(STEP_US)) {
         while (n_carried_out != n_submitted) {
-            wait_for_disk(1);
+            bool is_nowait = waiting[n_carried_out % WAITING_MAX].iocb->aio_rw_flags & RWF_NOWAIT;
+            bool is_repeated = was_nowait && !is_nowait;
+
+            was_nowait = is_nowait;
+            if (!is_repeated || *fault > SLOW) {
+                wait_for_disk(1);
+            }
             (void)pthread_mutex_lock(&lock);
             (void)next(
                 SYS_io_submit,
@@ -81,7 +95,7 @@ static void *carry_out(void *unused)
 }
 
 /* Leaves @n writes to the thread. */
-static long put_off(long context, long n, void **iocbs)
+static long put_off(long context, long n, struct iocb **iocbs)
 {
     (void)pthread_mutex_lock(&lock);
     for (long i = 0; i < n; i++) {
@@ -210,19 +224,11 @@ int posix_fallocate(int fd, off_t offset, off_t n)
     return fails(fd, 0) ? errno : next(fd, offset, n);
 }
 
-/* struct iocb of linux/aio_abi.h: the descriptor that it is about. */
-static int descriptor_of(const void *iocb)
-{
-    uint32_t fd;
-
-    memcpy(&fd, (const char *)iocb + 20, sizeof fd);
-    return (int)fd;
-}
-
 long syscall(long number, ...)
 {
     NEXT(long (*)(long, ...), "syscall")
     char path[PATH_MAX];
+    struct iocb **iocbs;
     long a[6];
     va_list args;
 
@@ -231,9 +237,10 @@ long syscall(long number, ...)
         a[i] = va_arg(args, long);
     }
     va_end(args);
-    if (number == SYS_io_submit && a[1] > 0 && is_of_disk(descriptor_of(*(void **)a[2]), path)) {
+    iocbs = (struct iocb **)a[2];
+    if (number == SYS_io_submit && a[1] > 0 && is_of_disk((int)iocbs[0]->aio_fildes, path)) {
         if (*fault < 0) {
-            return put_off(a[0], a[1], (void **)a[2]);
+            return put_off(a[0], a[1], iocbs);
         }
         if (fails_path(path, 1)) {
             return -1;
