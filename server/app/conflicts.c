@@ -83,10 +83,11 @@ static void watch(struct app *a)
 /* ---- Probing */
 
 /* Returns an address in the subnet of @near that should be unused, or IP4_ANY. */
-static struct ip4 free_address(const struct app *a, struct ip4 near, struct instant now)
+static struct ip4 free_address(
+    const struct app *a, const struct unique_address *near, struct instant now)
 {
     const struct network_map *map = store_map(a->store);
-    const struct subnet *subnet = network_map_subnet_of(map, near, NULL);
+    const struct subnet *subnet = network_map_subnet_of(map, near->address, NULL);
 
     for (unsigned i = 0;
          i < FREE_TRIES && subnet != NULL && subnet->prefix.length <= FREE_SUBNET_MAX;
@@ -96,7 +97,8 @@ static struct ip4 free_address(const struct app *a, struct ip4 near, struct inst
         struct ip4 address = { subnet->prefix.network.value + 1 + (uint32_t)(hash % (size - 1)) };
         struct lease row;
 
-        if (!network_map_is_named(map, address) &&
+        if (conflicts_find(a->conflicts->conflicts, near->link, address) == NULL &&
+            !network_map_is_named(map, address) &&
             network_map_reservation_of_address(map, address) == NULL &&
             !lease_table_find(store_leases(a->store), address, &row)) {
             return address;
@@ -164,7 +166,7 @@ static void send_probes(struct app *a, struct instant now)
         if (probe.is_last) {
             struct ip4 *free = &c->free[probe.unique.link];
 
-            *free = free_address(a, probe.unique.address, now);
+            *free = free_address(a, &probe.unique, now);
             if (!ip4_is_any(*free)) {
                 send_arp_request(a, &probe.unique, *free);
             }

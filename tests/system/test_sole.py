@@ -6,12 +6,18 @@ Failures that are detected:
 import time
 
 import pytest
-from conftest import ask_for_text, serving_with_offline_ca
+from conftest import ask_for_text, offline_ca_lab, serving_with_offline_ca
 from lab import PATIENCE_S, wait_for
 from squatters import SERVICE, WITH_SERVICE, Squatter, conflicts
 from stopwatch import Stopwatch
 
 ROUTER = "192.168.77.254"
+SMALL = """networks:
+  - name: lan
+    subnets:
+      - subnet: 192.168.77.0/29
+        pools: [{range: 192.168.77.4-192.168.77.6}]
+"""
 TOLD_S = 9  # three questions, and what waits for a turn
 
 
@@ -79,13 +85,19 @@ def test_two_machines_with_the_address_of_a_router_are_both_named(lab, stranger)
     assert wait_for(lambda: not any(conflicts(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
 
 
+def add_proxy(lab):
+    """A host that answers ARP for every address of the LAN."""
+    proxy = Squatter(lab, "proxy", "02:00:00:00:fd:09")
+    lab.run_in(proxy.namespace, "sh", "-ec", "cd /proc/sys/net/ipv4; echo 1 > ip_forward; echo 1 > conf/eth0/proxy_arp_pvlan")
+    proxy.take("192.168.77.250")
+    return proxy
+
+
 def test_what_is_right_raises_nothing(lab):
     """Everything at once, for as long as a conflict takes to be told."""
     n_before, first = len(events(lab.nodes[2])), lab.nodes[1]
     routers = [Squatter(lab, f"vrrp{i}", f"02:00:00:00:fd:0{i}") for i in (1, 2)]
-    proxy = Squatter(lab, "proxy", "02:00:00:00:fd:09")
-    lab.run_in(proxy.namespace, "sh", "-ec", "cd /proc/sys/net/ipv4; echo 1 > ip_forward; echo 1 > conf/eth0/proxy_arp_pvlan")
-    proxy.take("192.168.77.250")
+    proxy = add_proxy(lab)
     lab.plug(first.namespace, "lan1", "lan")  # a second card: the kernel answers by both for all its addresses
     lab.run_in(first.namespace, "sh", "-ec", "ip address add 172.20.0.1/24 dev lan1")
     first.kill()  # the service address moves, and stays at the dead for three seconds
@@ -101,3 +113,12 @@ def test_what_is_right_raises_nothing(lab):
     time.sleep(TOLD_S)
     assert not any(conflicts(n) for n in lab.nodes.values())
     assert len(events(lab.nodes[2])) == n_before
+
+
+def test_proxy_arp_is_recognised_where_the_nodes_have_half_of_the_addresses():
+    """A node recognises it by asking for an unused address, which must not be that of a node."""
+    with offline_ca_lab() as small:
+        add_proxy(small)
+        small.start(SMALL)
+        time.sleep(TOLD_S + 3)
+        assert not any(conflicts(n) for n in small.nodes.values())
