@@ -83,11 +83,10 @@ void hold_note_return(const struct lease_period *old, struct lease_period *next,
     }
 }
 
-bool hold_yields_to_loan(
-    const struct lease_period *t, struct instant received_at, struct instant lent_at)
+bool hold_yields_to_loan(const struct lease_period *t, struct instant lent_at)
 {
     return lease_period_is_marked(t) && !instant_is_never(t->expires_at) &&
-           !instant_before(t->started_at, received_at) && instant_before(t->renewed_at, lent_at);
+           instant_before(t->renewed_at, lent_at);
 }
 
 bool hold_is_vouched(const struct lease_period *t, struct instant vouched)

@@ -89,10 +89,8 @@ void hold_keep_open(const struct lease_period *old, struct lease_period *next, s
 void hold_note_return(
     const struct lease_period *old, struct lease_period *next, struct instant now);
 
-/* Returns whether the lease @t gives way to the record of a later loan to its client. The lender
- * had applied the log up to @received_at, and gave the loan at @lent_at. */
-bool hold_yields_to_loan(
-    const struct lease_period *t, struct instant received_at, struct instant lent_at);
+/* Returns whether the lease @t may give way to a loan that its client got at @lent_at. */
+bool hold_yields_to_loan(const struct lease_period *t, struct instant lent_at);
 
 /* Returns whether @t was closed before @vouched, for which every node has vouched. */
 bool hold_is_vouched(const struct lease_period *t, struct instant vouched);

@@ -37,8 +37,9 @@ void apply_lasting(
 void apply_carry(
     const struct apply_context *a, const struct lease_period *old, struct lease_period *next);
 
-/* Like hold_yields_to_loan(), with the wall time @lent_at of a Bind, which is 0 unless that records
- * a loan. The caller ends @t, and calls apply_yielded(). */
+/* Returns whether the lease @t gives way to a Bind of its client. That has the timestamp
+ * @received_at, and the wall time @lent_at, which is 0 unless it records a loan. The caller ends
+ * @t, and calls apply_yielded(). */
 bool apply_yields_to_loan(
     const struct apply_context *a,
     const struct lease_period *t,

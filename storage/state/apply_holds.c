@@ -343,12 +343,16 @@ bool apply_yields_to_loan(
     struct instant received_at,
     struct instant lent_at)
 {
-    return lent_at.ms != 0 &&
-           hold_yields_to_loan(t, received_at, wall_to_cluster(&a->s->wall, lent_at));
+    const bool is_new_to_lender = !instant_before(t->started_at, received_at);
+    /* A lease that has run out in the outage seems to go on, if cluster time has lost that. */
+    const bool seems_to_run = a->level >= LEVEL_OF_LONG_OUTAGES && !hold_promise_is_over(t, a->now);
+
+    return lent_at.ms != 0 && (is_new_to_lender || seems_to_run) &&
+           hold_yields_to_loan(t, wall_to_cluster(&a->s->wall, lent_at));
 }
 
-/* The client has most likely never heard of that lease, so the row is to show none. It becomes a
- * closed vacant hold, which waits for every node as the lease's own hold did. */
+/* The client has left that lease, or has never heard of it, so the row is to show none. It becomes
+ * a closed vacant hold, which waits for every node as the lease's own hold did. */
 int apply_yielded(const struct apply_context *a, struct ip_prefix at, struct instant until)
 {
     struct hold_row row;

@@ -327,6 +327,33 @@ TEST(a_loan_does_not_take_the_place_of_a_later_bind)
     assert_false(is_bound(&lent));
 }
 
+TEST(a_loan_takes_the_place_of_a_lease_that_ran_out_while_cluster_time_stood_still)
+{
+    site6_apply(&node, POOLS "  lease-time: 2h\n");
+
+    const struct host before = arrive(1);
+
+    one_node_wait(&node, 1000);
+
+    const struct instant stood_at = node.cluster_time;
+
+    lose_partner();
+    node.view.is_lasting = false;
+    one_node_wait(&node, 3 * HOUR_MS);
+
+    const struct host lent = arrive(1);
+
+    assert_int_not_equal(lent.address.value, before.address.value);
+    assert_string_not_equal(lent.reply.address, before.reply.address);
+    node.cluster_time = stood_at;
+    reunite();
+    assert_true(is_bound(&lent));
+    assert_false(is_bound(&before));
+    assert_int_equal(machine_renew(1, "", lent.address), MESSAGE_ACK);
+    pass_hours(1);
+    assert_true(is_held(before.address) && is_held6(before.reply.address));
+}
+
 /* A host with two cards has no vacant hold, so it gets a spare address without quorum. */
 TEST(a_loan_does_not_take_the_place_of_a_reserved_address)
 {
@@ -381,6 +408,7 @@ int main(void)
         CASE(one_node_of_three_takes_back_only_its_own_offer_and_only_when_the_client_insists),
         CASE(a_loan_takes_the_place_of_an_earlier_bind_whose_promise_is_still_kept),
         CASE(a_loan_does_not_take_the_place_of_a_later_bind),
+        CASE(a_loan_takes_the_place_of_a_lease_that_ran_out_while_cluster_time_stood_still),
         CASE(a_loan_does_not_take_the_place_of_a_reserved_address),
         CASE(a_loan_does_not_take_the_place_of_what_the_majority_gave_for_the_same_message),
     };
