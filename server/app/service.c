@@ -99,6 +99,11 @@ static void keep(struct service *s, struct instant now)
         s->ops->announce(s->ops->data, s->link, s->address);
         s->n_announced++;
     }
+    /* A node that gives the address up unheard leaves its MAC address in the neighbours' caches. */
+    if (s->is_shared && s->n_announced == ARRAY_LENGTH(announce_after_ms)) {
+        s->n_announced--;
+        s->taken_at = now;
+    }
 }
 
 static void update_event(struct service *s, struct bytes network, struct instant now)
@@ -140,14 +145,25 @@ static void forget_rival(struct service *s)
     s->rival = (struct service_rival){ .is_probed = false };
 }
 
-/* Returns whether a rival has the address on this link. It is believed until a probe is over. */
+/* Returns whether a rival has the address on this link. Until the first probe is over, a likely one
+ * counts as present, and an unlikely one as absent. */
 static bool yields(struct service *s, const struct service_wish *wish, struct instant now)
 {
     struct service_rival *rival = &s->rival;
 
-    if (wish->address.n == 0 || !wish->has_rival) {
+    if (wish->address.n == 0 || wish->rival == HOLDER_RIVAL_NONE) {
         forget_rival(s);
         return false;
+    }
+
+    const int64_t stagger_ms = wish->rank * (int64_t)SERVICE_STAGGER_MS;
+
+    if (!rival->is_watched) {
+        rival->is_watched = true;
+        rival->is_silent = wish->rival == HOLDER_RIVAL_UNLIKELY;
+        /* The kernel of a killed partner still answers, until the lifetime of the address ends. */
+        rival->due_at = instant_add_ms(
+            now, stagger_ms + (rival->is_silent ? SERVICE_LIFE_S * 1000 + SERVICE_PAUSE_MS : 0));
     }
     if (!rival->is_probed && !instant_before(now, rival->due_at)) {
         rival->probe = (struct probe){
@@ -160,7 +176,7 @@ static bool yields(struct service *s, const struct service_wish *wish, struct in
         rival->is_probed = s->ops->probe(s->ops->data, s->link, wish->address, &rival->probe);
     }
     if (rival->is_probed) {
-        rival->due_at = instant_add_ms(now, SERVICE_PAUSE_MS);
+        rival->due_at = instant_add_ms(now, SERVICE_PAUSE_MS + stagger_ms);
     }
     return !rival->is_silent;
 }

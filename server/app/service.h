@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "base/event.h"
 #include "base/ip.h"
+#include "server/dhcp/policy/failover/holder.h"
 #include "server/dhcp/policy/probe_ops.h"
 
 /*
@@ -13,9 +14,9 @@
  * server/dhcp/policy/failover/holder decides which node holds it; struct service_ops configures the
  * interface.
  *
- * A rival is a holder that this node knows only through other nodes. What has cut the two off from
- * each other may have split the link as well. So this node probes for the address, and leaves it
- * to the rival unless that is silent on the link.
+ * A rival is a holder that this node does not hear. It may be down, and what has cut the two off
+ * from each other may have split the link as well. So this node probes for the address again and
+ * again, and has it only while the rival is silent on the link.
  */
 enum {
     SERVICE_LIFE_S = 3, /* address lifetime: after a crash or hang the kernel removes it */
@@ -24,6 +25,7 @@ enum {
     SERVICE_PROBE_MS = 1000,  /* a rival has so long to answer */
     SERVICE_PROBES = 5,       /* requests in that time */
     SERVICE_PAUSE_MS = 1000,  /* between two probes */
+    SERVICE_STAGGER_MS = 500, /* for each rank, so that two rivals do not act in step */
 };
 
 struct service_ops {
@@ -45,8 +47,9 @@ struct service_ops {
 #define SERVICE_LATCH { .off_ms = 1000 }
 
 struct service_rival {
+    bool is_watched;
     bool is_probed;
-    bool is_silent;        /* at the last probe */
+    bool is_silent;        /* at the last probe, or presumably before the first */
     struct instant due_at; /* of the next probe; monotonic */
     struct probe probe;
 };
@@ -61,7 +64,7 @@ struct service {
     struct instant taken_at, prolong_at, retry_at; /* monotonic */
     struct event_latch has_it;
     struct ip reported; /* the address in the last event */
-    bool is_shared;     /* another node had the address at the last tick */
+    bool is_shared;     /* `is_elsewhere` of the last tick */
     struct service_rival rival;
 };
 
@@ -69,8 +72,9 @@ struct service_wish {
     struct bytes network; /* its name */
     struct ip address;    /* the address that this node should hold, or IP_NONE */
     bool is_there;        /* `service.address` is still on the interface */
-    bool is_elsewhere;    /* another node reports that it has the address */
-    bool has_rival;       /* holder_has_rival() */
+    bool is_elsewhere;    /* holder_may_be_other() */
+    enum holder_rival rival;
+    unsigned rank; /* holder_rank() */
 };
 
 /* Brings the interface in line with @wish, refreshing and announcing as due.

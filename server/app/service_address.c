@@ -171,8 +171,9 @@ static void tick(struct app *a, struct service *s, struct ip address, bool is_th
         if (holder_is_me(network, &view, ip_equal(s->address, address))) {
             wish.address = address;
         }
-        wish.is_elsewhere = holder_is_other(&view);
-        wish.has_rival = holder_has_rival(network, &view);
+        wish.is_elsewhere = holder_may_be_other(&view);
+        wish.rival = holder_rival(network, &view);
+        wish.rank = holder_rank(network, &view);
     }
     service_tick(s, &wish, app_monotonic(a));
 }

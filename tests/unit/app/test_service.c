@@ -10,7 +10,9 @@ static struct {
     struct ip has;
     int refuses; /* the errno of put(); 0: nothing */
     unsigned n_put, n_announced;
-    bool has_rival, is_elsewhere;
+    bool is_elsewhere;
+    enum holder_rival rival;
+    unsigned rank;
     struct probe *probe; /* in progress */
     char events[512];
 } scene;
@@ -111,7 +113,8 @@ static void tick(int64_t at, struct ip address)
         .address = address,
         .is_there = ip_equal(scene.has, service.address),
         .is_elsewhere = scene.is_elsewhere,
-        .has_rival = scene.has_rival,
+        .rival = scene.rival,
+        .rank = scene.rank,
     };
 
     service_tick(&service, &wish, (struct instant){ at });
@@ -211,7 +214,7 @@ TEST(a_node_that_stops_drops_it_and_says_so)
 
 TEST(it_is_left_to_a_rival_unless_that_is_silent_on_the_link)
 {
-    scene.has_rival = true;
+    scene.rival = HOLDER_RIVAL_LIKELY;
     tick(0, first);
     end_probe((struct probe_result){ .is_inconclusive = true });
     tick(2000, first);
@@ -222,10 +225,47 @@ TEST(it_is_left_to_a_rival_unless_that_is_silent_on_the_link)
     end_probe((struct probe_result){ .is_in_use = true });
     tick(6000, first);
     assert_true(scene.has.n == 0);
-    scene.has_rival = false;
+    scene.rival = HOLDER_RIVAL_NONE;
     tick(6050, first);
     assert_true(ip_equal(scene.has, first));
     assert_null(scene.probe);
+}
+
+TEST(an_unlikely_rival_is_looked_for_only_when_a_killed_one_would_be_silent)
+{
+    scene.rival = HOLDER_RIVAL_UNLIKELY;
+    tick(0, first);
+    assert_true(ip_equal(scene.has, first));
+    tick(SERVICE_LIFE_S * 1000, first);
+    assert_null(scene.probe);
+    tick(4000, first);
+    end_probe((struct probe_result){ .is_in_use = true });
+    tick(4050, first);
+    assert_true(scene.has.n == 0);
+}
+
+TEST(a_later_rank_probes_later)
+{
+    scene.rival = HOLDER_RIVAL_LIKELY;
+    scene.rank = 2;
+    tick(0, first);
+    tick(950, first);
+    assert_null(scene.probe);
+    tick(1000, first);
+    end_probe((struct probe_result){ .is_in_use = true });
+    tick(2950, first);
+    assert_null(scene.probe);
+    tick(3000, first);
+    assert_non_null(scene.probe);
+}
+
+TEST(it_is_announced_every_five_seconds_while_another_node_may_have_it)
+{
+    scene.is_elsewhere = true;
+    for (int64_t at = 0; at <= 20000; at += 50) {
+        tick(at, first);
+    }
+    assert_int_equal(scene.n_announced, 10);
 }
 
 TEST(it_is_announced_again_when_a_second_holder_has_dropped_it)
@@ -252,6 +292,11 @@ int main(void)
         cmocka_unit_test_setup(one_that_comes_and_goes_is_not_told_each_time, fresh),
         cmocka_unit_test_setup(a_node_that_stops_drops_it_and_says_so, fresh),
         cmocka_unit_test_setup(it_is_left_to_a_rival_unless_that_is_silent_on_the_link, fresh),
+        cmocka_unit_test_setup(
+            an_unlikely_rival_is_looked_for_only_when_a_killed_one_would_be_silent, fresh),
+        cmocka_unit_test_setup(a_later_rank_probes_later, fresh),
+        cmocka_unit_test_setup(
+            it_is_announced_every_five_seconds_while_another_node_may_have_it, fresh),
         cmocka_unit_test_setup(it_is_announced_again_when_a_second_holder_has_dropped_it, fresh),
     };
 

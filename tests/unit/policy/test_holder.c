@@ -68,59 +68,72 @@ TEST(an_unheard_holder_is_a_rival_if_it_is_preferred_or_unaware)
 
     scene(2);
     *other = (struct serving_node){ .node = 1, .is_indirect = true };
-    assert_false(holder_has_rival(&network, &view));
-    assert_false(holder_is_other(&view));
+    assert_int_equal(holder_rival(&network, &view), HOLDER_RIVAL_NONE);
     other->holds_service = true;
-    assert_true(holder_has_rival(&network, &view));
-    assert_true(holder_is_other(&view));
+    assert_int_equal(holder_rival(&network, &view), HOLDER_RIVAL_LIKELY);
     thresholds[0].ms = 10000;
-    assert_false(holder_has_rival(&network, &view));
+    assert_int_equal(holder_rival(&network, &view), HOLDER_RIVAL_NONE);
     other->is_unaware = true;
-    assert_true(holder_has_rival(&network, &view));
+    assert_int_equal(holder_rival(&network, &view), HOLDER_RIVAL_LIKELY);
 }
 
-TEST(without_a_majority_nobody_has_it)
-{
-    scene(1);
-    view.has_majority = false;
-    assert_false(holder_is_me(&network, &view, true));
-}
-
-/* The view of node 2 of two, with `without-quorum: serve`. */
-static void pair(void)
+TEST(a_server_may_have_it_if_it_says_so_or_does_not_serve)
 {
     scene(2);
-    network.without_quorum = WITHOUT_QUORUM_SERVE;
-    view.is_signed_on = true;
-    view.nodes[0] = (struct serving_node){ .node = 1, .is_voter = true };
-    view.nodes[1].is_voter = true;
-    view.n = 2;
-}
-
-TEST(the_last_of_two_takes_it_with_quorum_or_while_losing_that)
-{
-    pair();
-    assert_true(holder_is_me(&network, &view, false));
-    view.has_majority = false;
-    assert_false(holder_is_me(&network, &view, false));
-    view.is_losing_quorum = true;
-    assert_true(holder_is_me(&network, &view, false));
+    view.nodes[1].holds_service = true;
+    assert_false(holder_may_be_other(&view));
     view.nodes[0].holds_service = true;
-    assert_false(holder_is_me(&network, &view, false));
+    assert_true(holder_may_be_other(&view));
+    view.nodes[0] = (struct serving_node){ .node = 1 };
+    assert_true(holder_may_be_other(&view));
+    view.nodes[0].is_witness = true;
+    assert_false(holder_may_be_other(&view));
 }
 
-TEST(a_holder_without_quorum_keeps_it_unless_others_may_serve)
+TEST(the_rank_counts_the_preferred_servers_even_if_they_are_down)
 {
-    pair();
+    scene(2);
+    view.nodes[0].is_serving = false;
+    assert_int_equal(holder_rank(&network, &view), 1);
+    thresholds[1].ms = 10000;
+    assert_int_equal(holder_rank(&network, &view), 2);
+    view.nodes[2].is_witness = true;
+    assert_int_equal(holder_rank(&network, &view), 1);
+}
+
+/* The view of node 2, which has lost the other @n_voters. */
+static void alone(unsigned n_voters)
+{
+    scene(2);
     view.has_majority = false;
-    assert_true(holder_is_me(&network, &view, true));
+    view.n = n_voters + 1;
+    for (unsigned i = 0; i < view.n; i++) {
+        view.nodes[i].is_serving = false;
+        view.nodes[i].is_voter = true;
+    }
+}
+
+TEST(without_quorum_a_node_wants_it_while_it_can_serve_and_hears_no_server)
+{
+    alone(2);
+    assert_false(holder_is_me(&network, &view, true));
+    view.knows_holds = true;
+    assert_true(holder_is_me(&network, &view, false));
+    view.knows_holds = false;
+    view.is_signed_on = true;
+    assert_false(holder_is_me(&network, &view, true));
+    network.without_quorum = WITHOUT_QUORUM_SERVE;
+    assert_true(holder_is_me(&network, &view, false));
     view.nodes[0].is_serving = true;
     assert_false(holder_is_me(&network, &view, true));
-    view.nodes[0].is_serving = false;
-    view.nodes[view.n++] = (struct serving_node){ .node = 3 };
-    assert_true(holder_is_me(&network, &view, true));
-    view.nodes[2].is_voter = true;
-    assert_false(holder_is_me(&network, &view, true));
+}
+
+TEST(without_quorum_a_rival_is_likely_if_others_can_have_quorum)
+{
+    alone(2);
+    assert_int_equal(holder_rival(&network, &view), HOLDER_RIVAL_LIKELY);
+    alone(1);
+    assert_int_equal(holder_rival(&network, &view), HOLDER_RIVAL_UNLIKELY);
 }
 
 int main(void)
@@ -131,9 +144,10 @@ int main(void)
         cmocka_unit_test(a_holder_keeps_it_until_its_heir_has_it),
         cmocka_unit_test(a_holder_gives_it_up_for_any_preferred_node),
         cmocka_unit_test(an_unheard_holder_is_a_rival_if_it_is_preferred_or_unaware),
-        cmocka_unit_test(without_a_majority_nobody_has_it),
-        cmocka_unit_test(the_last_of_two_takes_it_with_quorum_or_while_losing_that),
-        cmocka_unit_test(a_holder_without_quorum_keeps_it_unless_others_may_serve),
+        cmocka_unit_test(a_server_may_have_it_if_it_says_so_or_does_not_serve),
+        cmocka_unit_test(the_rank_counts_the_preferred_servers_even_if_they_are_down),
+        cmocka_unit_test(without_quorum_a_node_wants_it_while_it_can_serve_and_hears_no_server),
+        cmocka_unit_test(without_quorum_a_rival_is_likely_if_others_can_have_quorum),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,35 +46,51 @@ static bool has_heir(const struct network *network, const struct serving_view *v
     return false;
 }
 
+/* Returns whether a node without quorum is of any use to the clients of the address. */
+static bool can_serve_alone(const struct network *network, const struct serving_view *view)
+{
+    return view->knows_holds || order_serves_alone(network, view);
+}
+
 bool holder_is_me(const struct network *network, const struct serving_view *view, bool has_it)
 {
     const struct serving_node *first = first_of(network, view);
 
-    if (!view->has_majority && order_serves_alone(network, view) &&
-        !order_may_have_other_side(view)) {
-        return has_it || (view->is_losing_quorum && !holder_is_other(view)); /* the last of two */
+    if (!view->has_majority) {
+        return can_serve_alone(network, view) && (first == NULL || first->is_self);
     }
-    if (first == NULL || !view->has_majority) {
-        return false;
-    }
-    return first->is_self || (has_it && order_has(view, view->self) && !has_heir(network, view));
+    return first != NULL &&
+           (first->is_self || (has_it && order_has(view, view->self) && !has_heir(network, view)));
 }
 
-bool holder_has_rival(const struct network *network, const struct serving_view *view)
+enum holder_rival holder_rival(const struct network *network, const struct serving_view *view)
 {
+    if (!view->has_majority) {
+        return order_may_have_other_side(view) ? HOLDER_RIVAL_LIKELY : HOLDER_RIVAL_UNLIKELY;
+    }
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
         if (n->is_indirect && n->holds_service &&
             (n->is_unaware || is_before(network, n->node, view->self))) {
-            return true;
+            return HOLDER_RIVAL_LIKELY;
         }
     }
-    return false;
+    return HOLDER_RIVAL_NONE;
 }
 
-bool holder_is_other(const struct serving_view *view)
+unsigned holder_rank(const struct network *network, const struct serving_view *view)
+{
+    unsigned rank = 0;
+
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        rank += serving_is_server(n) && is_before(network, n->node, view->self);
+    }
+    return rank;
+}
+
+bool holder_may_be_other(const struct serving_view *view)
 {
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
-        if (!n->is_self && n->holds_service) {
+        if (!n->is_self && (n->holds_service || (serving_is_server(n) && !n->is_serving))) {
             return true;
         }
     }

@@ -15,15 +15,24 @@
  * address, the one with the lowest `delay-threshold`, then the lowest id. */
 uint32_t holder_of(const struct network *network, const struct serving_view *view);
 
-/* Returns whether this node should hold the address. If it @has_it, it keeps it until a preferred
- * node reports that it has taken it, so that some node always answers. */
+/* Returns whether this node should hold the address, unless a rival does. If it @has_it, it keeps
+ * it until a preferred node reports that it has taken it, so that some node always answers. Without
+ * quorum, it wants the address while it can answer clients and hears no node that serves. */
 bool holder_is_me(const struct network *network, const struct serving_view *view, bool has_it);
 
-/* Returns whether a node that this one does not hear has the address, and will not give it up: it
- * is preferred, or cannot learn of this node. It keeps the address if both are on one link. */
-bool holder_has_rival(const struct network *network, const struct serving_view *view);
+/* A rival is a node that this one does not hear, and that will not give the address up. */
+enum holder_rival {
+    HOLDER_RIVAL_NONE,
+    HOLDER_RIVAL_UNLIKELY, /* the partner of a pair is silent, and has probably failed */
+    HOLDER_RIVAL_LIKELY,   /* a peer tells of one, or other nodes may have quorum */
+};
 
-/* Returns whether another node reports that it has the address. */
-bool holder_is_other(const struct serving_view *view);
+enum holder_rival holder_rival(const struct network *network, const struct serving_view *view);
+
+/* Returns how many servers are preferred to this one, whether or not they run. */
+unsigned holder_rank(const struct network *network, const struct serving_view *view);
+
+/* Returns whether another node reports that it has the address, or may have it unheard. */
+bool holder_may_be_other(const struct serving_view *view);
 
 #endif
