@@ -156,6 +156,7 @@ struct lender exchange_lender(
         .since = store_run(x->store, h->view.self).since,
         .client = hash64(h->key.client, h->key.network ^ x->lending->seed),
         .tags = tags,
+        .now = h->now,
     };
 }
 

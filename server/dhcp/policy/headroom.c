@@ -55,13 +55,18 @@ static struct seconds shorter(struct seconds a, struct seconds b)
     return a.value < b.value ? a : b;
 }
 
+struct seconds headroom_longest(const struct lease_period *t, struct seconds wanted)
+{
+    return lease_period_is_marked(t) ? shorter(wanted, hold_lease_max()) : wanted;
+}
+
 struct seconds headroom_lease(
     const struct headroom_facts *facts, const struct lease_period *t, struct seconds wanted)
 {
-    if (lease_period_is_marked(t)) {
-        wanted =
-            may_use_marked(facts, t) ? shorter(wanted, hold_lease_max()) : (struct seconds){ 0 };
+    if (lease_period_is_marked(t) && !may_use_marked(facts, t)) {
+        return (struct seconds){ 0 };
     }
+    wanted = headroom_longest(t, wanted);
     return has_no_end(facts, t)
                ? wanted
                : shorter(wanted, instant_seconds_until(loan_deadline(facts, t), facts->latest));

@@ -46,7 +46,11 @@ struct seconds headroom_left(const struct headroom_facts *facts, const struct le
 /* Returns whether the hold @t can be relied on whatever its client has done since. */
 bool headroom_serves(const struct headroom_facts *facts, const struct lease_period *t);
 
-/* Returns as much of the lease time @wanted as a node without quorum may give within @t, or 0. */
+/* Returns as much of the lease time @wanted as a node without quorum gives while @t is far from its
+ * end. */
+struct seconds headroom_longest(const struct lease_period *t, struct seconds wanted);
+
+/* Returns as much of it as the node may give within @t now, or 0. */
 struct seconds headroom_lease(
     const struct headroom_facts *facts, const struct lease_period *t, struct seconds wanted);
 

@@ -90,6 +90,7 @@ struct lender {
     struct instant since; /* when its run signed on */
     uint64_t client;      /* see struct loan */
     struct loan_tags tags;
+    struct instant now; /* monotonic */
 };
 
 /* Returns whether @t is a spare address that this node may lend. */

@@ -1,5 +1,6 @@
 #include "server/dhcp/exchange/exchange.h"
 #include "support/exchange_case.h"
+#include "support/machine.h"
 #include "support/test.h"
 
 /* The lease time is 600 s and the headroom 300 s, plus 10 s for clock drift. The node knows the
@@ -85,11 +86,21 @@ TEST(rule_55_a_request_that_is_repeated_while_it_waits_makes_one_entry)
     assert_int_equal(told(), 600);
 }
 
+/* @n_voters others are silent. */
+static void lose_peers(unsigned n_voters)
+{
+    node.view.has_majority = false;
+    for (unsigned i = 1; i < node.view.n; i++) {
+        node.view.nodes[i].is_serving = false;
+        node.view.nodes[i].is_voter = i <= n_voters;
+    }
+}
+
 TEST(rule_71_without_a_majority_what_is_left_of_the_hold_is_promised_and_no_more)
 {
     struct ip4 address = bound_client();
 
-    node.view.has_majority = false;
+    lose_peers(1);
     one_node_wait(&node, 300000);
     assert_int_equal(client_send(&node, client_renewing(1, address)), 1);
     assert_int_equal(told(), 491); /* 910 - 300 - 5 - 910 / 8 */
@@ -101,6 +112,51 @@ TEST(rule_71_without_a_majority_what_is_left_of_the_hold_is_promised_and_no_more
     assert_int_equal(client_send(&node, client_renewing(1, address)), 0);
     assert_int_equal(count_of(REASON_HOLD_OVER), 1);
     assert_int_equal(node.n_queued, 0);
+}
+
+TEST(one_of_three_lets_a_client_rebind_whose_lease_it_cannot_extend)
+{
+    machine_form(LEVEL_HIGHEST);
+
+    const struct ip4 address = bound_client();
+    struct client_message rebinding = client_renewing(1, address);
+
+    rebinding.is_unicast = false;
+    lose_peers(2);
+    one_node_wait(&node, 300000);
+    assert_int_equal(client_send(&node, client_renewing(1, address)), 1);
+    one_node_wait(&node, 110000); /* the client has missed that ACK */
+    assert_int_equal(client_send(&node, client_renewing(1, address)), 1);
+    assert_int_equal(told(), 381);
+    one_node_wait(&node, 190000);
+    assert_int_equal(client_send(&node, client_renewing(1, address)), 0);
+    assert_int_equal(count_of(REASON_HOLD_OVER), 1);
+    assert_int_equal(client_send(&node, rebinding), 0);
+    one_node_wait(&node, 5000);
+    assert_int_equal(client_send(&node, rebinding), 1);
+    assert_int_equal(told(), 186);
+}
+
+TEST(one_of_three_gives_a_late_client_all_that_is_left)
+{
+    const struct ip4 address = bound_client();
+
+    lose_peers(2);
+    one_node_wait(&node, 520000);
+    assert_int_equal(client_send(&node, client_renewing(1, address)), 1);
+    assert_int_equal(told(), 271);
+}
+
+TEST(one_of_three_does_not_shorten_a_lease_to_the_rest_of_its_hold)
+{
+    node.lan.subnets[0].times.headroom.value = 0;
+    assert_int_equal(one_node_apply_settings(&node), 0);
+
+    const struct ip4 address = bound_client();
+
+    lose_peers(2);
+    one_node_wait(&node, 300000);
+    assert_int_equal(client_send(&node, client_renewing(1, address)), 0);
 }
 
 TEST(rule_71_without_a_majority_nobody_else_is_served_or_refused)
@@ -195,6 +251,9 @@ int main(void)
         CASE(headroom_0_holds_an_address_for_what_clocks_drift_apart),
         CASE(rule_55_a_request_that_is_repeated_while_it_waits_makes_one_entry),
         CASE(rule_71_without_a_majority_what_is_left_of_the_hold_is_promised_and_no_more),
+        CASE(one_of_three_lets_a_client_rebind_whose_lease_it_cannot_extend),
+        CASE(one_of_three_gives_a_late_client_all_that_is_left),
+        CASE(one_of_three_does_not_shorten_a_lease_to_the_rest_of_its_hold),
         CASE(rule_71_without_a_majority_nobody_else_is_served_or_refused),
         CASE(rule_71_a_client_that_rebinds_is_answered_when_nobody_else_does),
         CASE(rule_48_a_client_that_reboots_waits_for_the_log),

@@ -16,11 +16,15 @@ static bool is_renewal(const struct decide_facts *f)
     return f->request->kind == REQUEST_RENEWING || f->request->kind == REQUEST_REBINDING;
 }
 
+static struct lease_times times_of(const struct decide_facts *f, const struct address_status *s)
+{
+    return times_with_classes(s->subnet, s->address, network_map_settings(f->map), &f->classes);
+}
+
 /* Returns the grant of @s, whose lease time is 0 if the hold is about to end. */
 static struct grant grant_of(const struct decide_facts *f, const struct address_status *s)
 {
-    const struct lease_times times =
-        times_with_classes(s->subnet, s->address, network_map_settings(f->map), &f->classes);
+    const struct lease_times times = times_of(f, s);
     const struct seconds lease =
         headroom_lease(&f->headroom, &s->row.period, times_lease(&times, f->request->wanted_lease));
 
@@ -264,7 +268,7 @@ static bool leaves_to_lender(const struct decide_facts *f, const struct lease *r
             (f->request->kind == REQUEST_INIT_REBOOT && f->elapsed_ms < ORDER_ALONE_MS));
 }
 
-bool in_hold_decide(
+static bool answer(
     const struct decide_facts *f, struct decision *ret_decision, struct grant *ret_grant)
 {
     const enum request_kind kind = f->request->kind;
@@ -298,4 +302,47 @@ bool in_hold_decide(
     }
     *ret_decision = silence(REASON_LENT_BY_PEER);
     return names_spare && leaves_to_lender(f, &row);
+}
+
+/* Returns how much of its lease of @s the client has left, as far as this node knows. */
+static struct seconds time_left(const struct decide_facts *f, const struct address_status *s)
+{
+    const struct loan *loan = loans_find(f->lender.loans, ip_prefix_of_host4(s->address));
+
+    return loan != NULL ? instant_seconds_until(loan->until, f->lender.now)
+                        : instant_seconds_until(s->row.expires_at, f->headroom.latest);
+}
+
+/*
+ * Returns whether to leave a renewal unanswered although @grant is possible, because other nodes
+ * may have quorum, and the grant would not extend the lease. Each answer starts the client's timers
+ * anew, so it would renew at this node down to the last second, and never rebind.
+ */
+static bool lets_rebind(const struct decide_facts *f, const struct grant *grant)
+{
+    enum { ROUNDING_S = 2 };
+
+    if (f->request->kind != REQUEST_RENEWING || !f->is_alone || f->is_last_side) {
+        return false;
+    }
+
+    const struct address_status s = address_status_of(f, grant->address);
+    const struct lease_times times = times_of(f, &s);
+    const struct seconds usual =
+        headroom_longest(&s.row.period, times_lease(&times, f->request->wanted_lease));
+
+    /* A longer grant is repeated, since the client may have missed the ACK that extended it. */
+    return grant->lease.value <= usual.value / 2 &&
+           grant->lease.value < (uint64_t)time_left(f, &s).value + ROUNDING_S;
+}
+
+bool in_hold_decide(
+    const struct decide_facts *f, struct decision *ret_decision, struct grant *ret_grant)
+{
+    const bool is_decided = answer(f, ret_decision, ret_grant);
+
+    if (ret_decision->verdict == VERDICT_ACK_IN_HOLD && lets_rebind(f, ret_grant)) {
+        *ret_decision = silence(REASON_HOLD_OVER);
+    }
+    return is_decided;
 }
