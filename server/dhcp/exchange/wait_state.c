@@ -11,7 +11,8 @@
 struct holding {
     struct lease_period period;
     struct bytes holder;
-    bool is_of_host; /* its client matches the reservation */
+    bool is_of_host;   /* its client matches the reservation */
+    bool is_of_waiter; /* and has the identity under which the host waits */
     bool is_blocked;
 };
 
@@ -65,6 +66,8 @@ static bool read4(const struct store *s, const struct finding *f, struct wait *w
         h->holder = row.hw_address.n > 0 || is_found ? row.hw_address : row.client_key;
         h->holder.n = is_found && !hand_over_is_of_probe(&row) ? 0 : h->holder.n;
         h->is_of_host = is_reserved_for(s, subnet, &row, w);
+        h->is_of_waiter =
+            bytes_equal(row.client_key, f->client_key) && bytes_equal(row.hw_address, mac_of(f));
     }
     return true;
 }
@@ -107,6 +110,7 @@ static bool read6(const struct store *s, const struct finding *f, struct wait *w
         h->period = row.period;
         h->holder = row.state == LEASE_DECLINED ? h->holder : client6_interface(&row.client);
         h->is_of_host = rules6_reservation_of(map, w->network, &row.client) == w->reservation;
+        h->is_of_waiter = bytes_equal(row.client.duid, f->client_key);
     }
     return true;
 }
@@ -164,5 +168,6 @@ bool exchanges_wait_of(
     } else {
         explain_hold(x, &h, w);
     }
-    return !(h.is_of_host && is_running);
+    /* With quorum, another identity of the host keeps the address only if it uses it. */
+    return !(h.is_of_host && is_running) || (w->cause == WAIT_NO_QUORUM && !h.is_of_waiter);
 }

@@ -244,6 +244,67 @@ TEST(without_quorum_a_stand_in_is_as_short)
     assert_int_equal(cause_of(1, true), WAIT_LEASED);
 }
 
+/* Host 1 has its addresses, and boots another system when quorum is lost. */
+static void lose_quorum_after_a_boot(void)
+{
+    reserve(IN_ORDER);
+    assert_int_equal(boot(1, "windows", NULL).value, at(21).value);
+    (void)boot6(1);
+    one_node_wait(&node, 60000);
+    lose_quorum();
+}
+
+TEST(a_new_client_identifier_waits_without_quorum_and_moves_when_that_is_back)
+{
+    lose_quorum_after_a_boot();
+
+    const struct ip4 lent = boot(1, "linux", NULL);
+
+    assert_int_equal(lease_told(), STAND_IN_S);
+    assert_int_equal(cause_of(1, false), WAIT_NO_QUORUM);
+    pass_time(NULL);
+    assert_int_equal(machine_renew(1, "linux", lent), MESSAGE_ACK);
+    assert_int_equal(lease_told(), STAND_IN_S);
+    regain_quorum();
+    assert_int_equal(machine_renew(1, "linux", lent), MESSAGE_NAK);
+    assert_int_equal(boot(1, "linux", NULL).value, at(21).value);
+    assert_int_equal(lease_told(), LEASE_S);
+}
+
+TEST(so_does_a_new_duid)
+{
+    lose_quorum_after_a_boot();
+
+    const struct last_reply6 offer = ask6(MSG6(SOLICIT, 9, .mac = 1, .na = ""));
+    const struct last_reply6 lent = ask6(MSG6(REQUEST, 9, .mac = 1, .na = offer.address));
+
+    assert_int_equal(site6_lease(&lent.na, lent.address).valid.value, STAND_IN_S);
+    assert_int_equal(cause_of(1, true), WAIT_NO_QUORUM);
+}
+
+TEST(a_second_identifier_that_has_its_own_lease_notices_no_outage)
+{
+    const struct hardware host = {
+        .type = 1, .n = 6, .address = { 2, 0, 0, 0, 0, 1 }
+    };
+
+    reserve(IN_ORDER);
+    (void)boot(1, "first", NULL);
+    one_node_wait(&node, 60000);
+
+    const struct ip4 own = boot(1, "second", &host);
+
+    one_node_wait(&node, 120000);
+    lose_quorum();
+    assert_int_equal(machine_renew(1, "second", own), MESSAGE_ACK);
+    assert_int_equal(lease_told(), 3600);
+    assert_int_equal(cause_of(1, false), OVER);
+    regain_quorum();
+    assert_int_equal(machine_renew(1, "second", own), MESSAGE_ACK);
+    one_node_wait(&node, 2 * HOUR_MS - 60000); /* the first one's lease has run out */
+    assert_int_equal(machine_renew(1, "second", own), MESSAGE_NAK);
+}
+
 TEST(a_confirm_fails_for_an_address_that_the_host_has_to_leave)
 {
     reserve(IN_ORDER);
@@ -787,6 +848,9 @@ int main(void)
         CASE(after_a_cut_the_loans_of_an_ended_run_are_waited_for, without_pools),
         CASE(a_host_without_a_lease_is_named_and_costs_no_nak_until_it_is_gone, with_pools),
         CASE(the_quarantine_of_a_reserved_address_ends_when_nobody_answers, with_pools),
+        CASE(a_new_client_identifier_waits_without_quorum_and_moves_when_that_is_back, with_pools),
+        CASE(so_does_a_new_duid, with_pools),
+        CASE(a_second_identifier_that_has_its_own_lease_notices_no_outage, with_pools),
         CASE(a_second_card_is_no_wait_and_takes_the_address_when_it_connects_alone, with_pools),
         CASE(a_client_that_no_pool_admits_is_not_told_that_the_pool_is_full, with_pools),
         CASE(a_text_as_client_identifier_matches_with_and_without_its_type, with_pools),

@@ -220,9 +220,8 @@ static void decide_for_reserved(
         exchange4_classify(x, e);
         facts->classes = e->classes;
         decide_request(facts, &e->head.decision, &e->grant);
-    } else {
-        stand_in4_apply(facts, &e->head.decision, &e->grant);
     }
+    stand_in4_apply(facts, &e->head.decision, &e->grant);
 }
 
 void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant cluster_time)

@@ -1,6 +1,8 @@
 #include "server/dhcp/policy/v4/address_status.h"
 
 #include "proto/dhcp/client_id.h"
+#include "server/dhcp/policy/stand_in.h"
+#include "server/dhcp/policy/times.h"
 #include "server/dhcp/policy/v4/doubt.h"
 #include "server/dhcp/policy/v4/pick.h"
 #include "storage/lease/hand_over.h"
@@ -112,27 +114,43 @@ static bool is_owned(const struct decide_facts *f, const struct address_status *
            (network_map_is_named(f->map, s->address) || pick_is_kept(f, s->address, KEPT_BY_OWNER));
 }
 
-/* Returns whether @row is of another MAC address that its reservation lists, and the host may have
- * left that interface: it has just connected by this one, or the other's lease has ended. */
-static bool may_have_changed_interface(const struct decide_facts *f, const struct lease *row)
+/* Returns whether @s is a lease that was given until the client can have its reserved address. */
+static bool is_stand_in(const struct decide_facts *f, const struct address_status *s)
 {
-    return network_map_reservation_of_address(f->map, row->address)->n_other_macs > 0 &&
-           lease_period_is_for_client(&row->period, f->now) &&
-           !bytes_equal(row->hw_address, decide_client(f).hw_address) &&
-           (f->request->kind == REQUEST_INIT_REBOOT ||
-            !lease_period_is_running(&row->period, f->now));
+    const struct lease_times times =
+        times_with_classes(s->subnet, s->address, network_map_settings(f->map), &f->classes);
+
+    /* The record of a loan has only the rest of its time, which is at least about half. */
+    return s->is_clients && s->row.state == LEASE_BOUND && stand_in_is_like(&s->row.period) &&
+           times_lease(&times, f->request->wanted_lease).value > 2 * STAND_IN_S;
+}
+
+/* Returns whether the host may have left the identity under which it holds its reserved address in
+ * @row: that lease has ended, no probe has been made for the lease @s, or the host has just
+ * connected by another of its listed MAC addresses. */
+static bool may_have_left(
+    const struct decide_facts *f, const struct address_status *s, const struct lease *row)
+{
+    const bool has_changed_interface =
+        f->request->kind == REQUEST_INIT_REBOOT &&
+        network_map_reservation_of_address(f->map, row->address)->n_other_macs > 0 &&
+        !bytes_equal(row->hw_address, decide_client(f).hw_address);
+
+    return lease_period_is_for_client(&row->period, f->now) &&
+           (!lease_period_is_running(&row->period, f->now) || is_stand_in(f, s) ||
+            has_changed_interface);
 }
 
 /* Returns whether the client may succeed the holder of its reserved address. Only a DISCOVER leads
- * to the probe, so the client has to give up the address that it has got meanwhile. */
-static bool may_succeed_host(const struct decide_facts *f)
+ * to the probe, so the client has to give up the address of @s that it has got meanwhile. */
+static bool may_succeed_host(const struct decide_facts *f, const struct address_status *s)
 {
     struct allocation reserved;
     struct lease row;
 
     return f->request->kind != REQUEST_SELECTING && !f->is_alone && pick_own(f, &reserved) == 0 &&
            lease_table_find(f->leases, reserved.address, &row) &&
-           (hold_is_replaced(&row.period, f->now) || may_have_changed_interface(f, &row));
+           (hold_is_replaced(&row.period, f->now) || may_have_left(f, s, &row));
 }
 
 /* Returns whether another free address in the network is reserved for the
@@ -141,7 +159,8 @@ static bool is_reserved_elsewhere(const struct decide_facts *f, const struct add
 {
     struct allocation reserved;
 
-    return !s->is_reserved_for_client && (pick_reserved(f, &reserved) == 0 || may_succeed_host(f));
+    return !s->is_reserved_for_client &&
+           (pick_reserved(f, &reserved) == 0 || may_succeed_host(f, s));
 }
 
 bool address_status_is_refused(

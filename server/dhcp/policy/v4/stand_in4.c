@@ -27,6 +27,16 @@ static bool is_own_reserved(const struct decide_facts *f, struct ip4 address)
     return r != NULL && ip4_equal(r->address, address);
 }
 
+/* Returns whether the client has a lease of @address that is no stand-in. */
+static bool has_usual_lease(const struct decide_facts *f, struct ip4 address)
+{
+    const struct lease_client client = decide_client(f);
+    struct lease row;
+
+    return lease_table_find(f->leases, address, &row) && lease_is_of(&row, &client) &&
+           row.state == LEASE_BOUND && !stand_in_is_like(&row.period);
+}
+
 /* Returns whether another interface of the host has @address, or another host that matches its
  * reservation. That may last for ever, and is no fault. */
 static bool is_with_host(const struct decide_facts *f, struct ip4 address)
@@ -34,8 +44,9 @@ static bool is_with_host(const struct decide_facts *f, struct ip4 address)
     const struct lease_client client = decide_client(f);
     struct lease row;
 
-    return lease_table_find(f->leases, address, &row) && !lease_is_of(&row, &client) &&
-           hand_over_is_possible(f->map, &row, f->now) && !hold_is_replaced(&row.period, f->now);
+    return f->request->is_displaced ||
+           (lease_table_find(f->leases, address, &row) && !lease_is_of(&row, &client) &&
+            hand_over_is_possible(f->map, &row, f->now) && !hold_is_replaced(&row.period, f->now));
 }
 
 void stand_in4_apply(
@@ -48,8 +59,11 @@ void stand_in4_apply(
     }
 
     const struct ip4 reserved = pick_reserved_address(f);
+    /* Only a node with quorum tries the handover, and so finds out whether the holder is gone. */
+    const bool was_tried = !(f->is_alone || decision->verdict == VERDICT_ACK_IN_HOLD) ||
+                           has_usual_lease(f, grant->address);
 
-    if (ip4_is_any(reserved) || is_with_host(f, reserved)) {
+    if (ip4_is_any(reserved) || (was_tried && is_with_host(f, reserved))) {
         return;
     }
     grant->awaited = reserved;

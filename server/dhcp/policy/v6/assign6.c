@@ -128,14 +128,31 @@ void assign6_repeat(struct assignment6 *g)
 
 /* ---- Waiting for what is reserved */
 
-/* Returns whether the plan gives @p, or a host that matches the client's reservation has it. */
+/* Returns whether the IA has a lease in @subnet, or a prefix if that is NULL, that is no
+ * stand-in. */
+static bool has_usual_lease(const struct assignment6 *g, const struct subnet6 *subnet)
+{
+    const struct requester6 *a = g->f->requester;
+    const struct ia_scope ia = { &a->client, a->request->ias[g->ia].iaid, a->network, subnet };
+    uint64_t cursor = 0;
+    struct lease6 row;
+
+    while (rules6_next_of_ia(&g->f->context, &ia, &cursor, &row)) {
+        if (row.period.state == LEASE_BOUND && !stand_in_is_like(&row.period)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a host that matches the client's reservation has @p. */
 static bool is_with_host(const struct assignment6 *g, struct prefix6 p)
 {
     const struct lease6_context *c = &g->f->context;
     const struct requester6 *a = g->f->requester;
     struct lease6 row;
 
-    return plan6_gives(g->plan, p) ||
+    return a->is_displaced ||
            (lease6_table_find(c->leases, p, &row) && lease_period_is_running(&row.period, c->now) &&
             rules6_reservation_of(c->map, a->network, &row.client) == a->reservation);
 }
@@ -145,7 +162,7 @@ static bool is_with_host(const struct assignment6 *g, struct prefix6 p)
 static bool awaits(
     const struct assignment6 *g, const struct subnet6 *subnet, struct prefix6 *ret_awaited)
 {
-    const struct reservation *r = requester6_as_host(g->f->requester);
+    const struct reservation *r = g->f->requester->reservation;
     struct prefix6 address = { .length = IP6_BITS };
 
     if (r == NULL) {
@@ -155,9 +172,11 @@ static bool awaits(
     const struct prefix6 *reserved = subnet == NULL ? r->prefixes : &address;
     const unsigned n =
         subnet == NULL ? r->n_prefixes : reservation_address6(r, subnet, &address.address);
+    /* Only a node with quorum tries the handover, and so finds out whether the holder is gone. */
+    const bool was_tried = !g->f->is_alone || has_usual_lease(g, subnet);
 
     for (unsigned i = 0; i < n; i++) {
-        if (is_with_host(g, reserved[i])) {
+        if (plan6_gives(g->plan, reserved[i]) || (was_tried && is_with_host(g, reserved[i]))) {
             return false;
         }
     }
