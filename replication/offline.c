@@ -11,6 +11,7 @@
 
 #include "base/err.h"
 #include "base/log.h"
+#include "proto/command_codec.h"
 #include "replication/data_dir.h"
 #include "replication/dir_file.h"
 #include "replication/dir_switch.h"
@@ -265,6 +266,48 @@ static int require_empty(const struct offline_node *node)
     return is_empty ? 0 : refuse(node, "it is not empty: move it away, it may still be of use");
 }
 
+int offline_apply(const struct offline_node *node, struct store *s, struct command c)
+{
+    struct bytes encoded = { NULL, 0 };
+    const struct batch batch = { .cluster_time = instant_add_ms(store_cluster_time(s), 1),
+                                 .n_commands = 1,
+                                 .commands = &encoded };
+    struct result *results = calloc(BATCH_COMMANDS_MAX, sizeof *results);
+    uint8_t *command = NULL, *data = NULL;
+    bool is_skipped = false;
+    int r = ERR_NOMEM;
+
+    c.origin = node->node;
+    c.boot_id = c.sequence = 1;
+    if (results != NULL && command_encode_new(&c, &command, &encoded.n) == 0) {
+        encoded.at = command;
+        data = malloc(batch_encoded_size(&batch));
+    }
+    if (data != NULL) {
+        const struct store_entry entry = {
+            .index = store_applied_index(s) + 1,
+            .term = store_applied_term(s),
+            .data = { data, batch_encode(&batch, data) }
+        };
+
+        r = store_apply(s, &entry, results, &is_skipped);
+    }
+    if (r == 0) {
+        r = results->outcome == OUTCOME_DONE ? store_commit(s) : OFFLINE_REFUSED;
+    }
+    free(data);
+    free(command);
+    free(results);
+    return r;
+}
+
+static int amend(const struct offline_node *node, struct store *s, struct bytes image)
+{
+    const int r = store_restore(s, image);
+
+    return r == 0 ? node->amend(node, s) : r;
+}
+
 /* Makes the snapshot of the new cluster from @image. */
 static int make_image(
     const struct offline_node *node, struct bytes image, uint8_t **ret_image, size_t *ret_n)
@@ -272,6 +315,9 @@ static int make_image(
     struct store *s = NULL;
     int r = open_scratch(node, &s);
 
+    if (r == 0 && node->amend != NULL) {
+        r = amend(node, s, image);
+    }
     if (r == 0) {
         r = recluster(
             s, image, node->identity, node->n_members == 1 ? node->wall : (struct instant){ 0 });

@@ -23,10 +23,17 @@ struct offline_node {
     int64_t alone_ms; /* likewise: for how long it has had no quorum; 0: not known */
     bool is_for_now;  /* likewise: the other members rejoin by themselves */
     bool is_damaged;  /* likewise: it cannot start, and may lack its identity or its log */
+    /* For offline_restore(), or NULL: may change the old cluster's state @s by offline_apply().
+     * Returns 0 or ERR_*. */
+    int (*amend)(const struct offline_node *node, struct store *s);
 };
 
+/* Applies @c to @s as one more entry, proposed by @node. Returns 0, ERR_*, or OFFLINE_REFUSED if
+ * the command has another outcome than DONE. */
+int offline_apply(const struct offline_node *node, struct store *s, struct command c);
+
 enum offline_outcome {
-    OFFLINE_REFUSED = 1, /* logged with the fix */
+    OFFLINE_REFUSED = 1, /* logged with the fix, except by offline_apply() */
 };
 
 /*

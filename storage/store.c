@@ -263,6 +263,11 @@ int store_open(struct store **ret_store, const struct store_options *options, bo
     return r;
 }
 
+uint64_t store_applied_term(const struct store *s)
+{
+    return s->meta.term;
+}
+
 uint64_t store_applied_index(const struct store *s)
 {
     return s->meta.applied_index;

@@ -60,6 +60,7 @@ struct store *store_free(struct store *s); /* rolls back what is not committed *
 const char *store_open_reason(int outcome);
 
 uint64_t store_applied_index(const struct store *s);
+uint64_t store_applied_term(const struct store *s);
 struct digest store_digest(const struct store *s);
 
 /* Finds the digest after entry @index. Returns false if that is too old, or not applied yet. */

@@ -35,6 +35,7 @@ add_library(config STATIC
   settings_values6.c
   shared_keys.c
   subnet_notes.c
+  thresholds.c
   token_file.c
   url.c
   value_hints.c

@@ -76,6 +76,10 @@ static struct settings settings_of(
         .names = record->names,
         .options6 = record->options6,
         .pair_serves_alone = record->pair_serves_alone,
+        .n_thresholds = record->n_thresholds,
+        .thresholds = record->thresholds,
+        .has_other_defaults = !ip4_is_any(record->service_address) ||
+                              record->conflict_detection != CONFLICT_DETECTION_UNSET,
         .server_duid = record->server_duid,
         .n_former_duids = record->n_former_duids,
         .former_duids = record->former_duids,
@@ -101,7 +105,35 @@ static void inherit_quorum(struct network_record *n, const struct quorum_record 
     n->value.spare = mode == WITHOUT_QUORUM_SERVE ? spare : 0;
 }
 
-/* Builds the settings from the parsed records, and resolves the inheritance of lease times. */
+/* Resolves `delay-threshold`, and the server identifier. That is the network's own service address
+ * by default, or else the one at the top. */
+static void inherit_failover(struct network_record *n, const struct settings_record *top)
+{
+    struct network *v = &n->value;
+
+    if (!n->has_thresholds) {
+        v->n_thresholds = top->n_thresholds;
+        v->thresholds = top->thresholds;
+    }
+    if (n->has_server_id && v->server_id_mode != SERVER_ID_SHARED) {
+        return;
+    }
+    if (!ip4_is_any(v->service_address)) {
+        v->server_id_mode = SERVER_ID_SHARED;
+    } else if (!ip4_is_any(top->service_address) && v->n_subnets > 0) {
+        v->server_id_mode = SERVER_ID_FIXED;
+        v->server_id = top->service_address;
+    }
+}
+
+static void inherit_detection(struct subnet *s, enum conflict_detection top)
+{
+    if (s->conflict_detection == CONFLICT_DETECTION_UNSET) {
+        s->conflict_detection = top == CONFLICT_DETECTION_UNSET ? CONFLICT_DETECTION_ARP : top;
+    }
+}
+
+/* Builds the settings from the parsed records, and resolves what they inherit. */
 static int assemble(struct settings_record *record, struct arena *arena, struct settings *ret_value)
 {
     struct network *networks = arena_array(arena, record->n_networks, sizeof *networks);
@@ -119,9 +151,11 @@ static int assemble(struct settings_record *record, struct arena *arena, struct 
         }
         times_inherit(&n->times, &record->times);
         inherit_quorum(n, &record->quorum);
+        inherit_failover(n, record);
         for (unsigned j = 0; j < n->value.n_subnets; j++) {
             subnets[j] = n->value.subnets[j];
             times_inherit(&subnets[j].times, &n->times);
+            inherit_detection(&subnets[j], record->conflict_detection);
             if (assemble_pools(&subnets[j], arena) != 0) {
                 return ERR_NOMEM;
             }

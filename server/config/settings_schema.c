@@ -9,6 +9,7 @@
 #include "server/config/settings_prefixes.h"
 #include "server/config/settings_values6.h"
 #include "storage/settings/kea_id.h"
+#include "storage/settings/network.h"
 
 enum {
     PROBATION_S = 3600,
@@ -165,7 +166,7 @@ static const struct field subnet_fields[] = {
 
 static const struct subnet subnet_defaults = {
     .times = TIMES_NONE,
-    .conflict_detection = CONFLICT_DETECTION_ARP,
+    .conflict_detection = CONFLICT_DETECTION_UNSET,
 };
 
 static const struct schema subnet_schema = {
@@ -290,14 +291,13 @@ static const struct network_record network_defaults = {
     .quorum = { QUORUM_UNSET, QUORUM_UNSET },
 };
 
-/* Defaults the server identifier to the service address, if there is one. */
 static void finish_network(struct walk *w, yaml_node_t *node, void *record)
 {
-    struct network *n = &((struct network_record *)record)->value;
+    struct network_record *r = record;
+    struct network *n = &r->value;
 
-    if (!ip4_is_any(n->service_address) && walk_find(w, node, "server-identifier") == NULL) {
-        n->server_id_mode = SERVER_ID_SHARED;
-    }
+    r->has_thresholds = walk_find(w, node, "delay-threshold") != NULL;
+    r->has_server_id = walk_find(w, node, "server-identifier") != NULL;
     if (walk_find(w, node, "subnets") == NULL && walk_find(w, node, "ipv6") == NULL) {
         walk_problem(w, node, "a network needs the key \"subnets\", or \"ipv6\"");
     }
@@ -459,6 +459,18 @@ static const struct field settings_fields[] = {
     { .name = "pair-serves-alone",
       .read = walk_read_bool,
       .offset = offsetof(struct settings_record, pair_serves_alone) },
+    { .name = "delay-threshold",
+      .read = walk_read_list,
+      .offset = offsetof(struct settings_record, thresholds),
+      .count = offsetof(struct settings_record, n_thresholds),
+      .detail = &threshold_schema },
+    { .name = "service-address",
+      .read = settings_read_service,
+      .offset = offsetof(struct settings_record, service_address) },
+    { .name = "conflict-detection",
+      .read = walk_read_word,
+      .offset = offsetof(struct settings_record, conflict_detection),
+      .detail = conflict_detections },
     BOOT_FIELDS(struct settings_record, boot),
     { .name = "classes",
       .read = walk_read_list,
@@ -504,13 +516,37 @@ static const struct field settings_fields[] = {
 static const struct settings_record settings_defaults = {
     .times = TIMES_NONE,
     .quorum = { WITHOUT_QUORUM_RENEW, SPARE_DEFAULT },
+    .conflict_detection = CONFLICT_DETECTION_UNSET,
     .events = EVENTS_KEPT,
     .history = HISTORY_KEPT,
 };
 
+/* Gives the service address at the top to the network in whose subnet it is. */
+static void place_service_address(struct walk *w, yaml_node_t *node, struct settings_record *r)
+{
+    for (struct network_record *n = r->networks; n < r->networks + r->n_networks; n++) {
+        struct ip4 *own = &n->value.service_address;
+
+        if (network_subnet_of_host(&n->value, r->service_address) == NULL) {
+            continue;
+        }
+        if (!ip4_is_any(*own) && !ip4_equal(*own, r->service_address)) {
+            walk_problem(w, node, "service-address: its network has another one; remove either");
+        }
+        *own = r->service_address;
+        return;
+    }
+    walk_problem(w, node, "service-address: expected a host address of the nodes' own subnet");
+}
+
 static void finish_settings(struct walk *w, yaml_node_t *node, void *record)
 {
-    settings_add_shared_options(w, node, &((struct settings_record *)record)->options6);
+    struct settings_record *r = record;
+
+    settings_add_shared_options(w, node, &r->options6);
+    if (!ip4_is_any(r->service_address)) {
+        place_service_address(w, walk_find(w, node, "service-address"), r);
+    }
 }
 
 const struct schema settings_schema = {

@@ -24,7 +24,11 @@ struct network_record {
     struct network value; /* `subnets` is filled; its times may be unset */
     struct lease_times times;
     struct quorum_record quorum;
+    bool has_thresholds, has_server_id; /* it has these keys, and so does not inherit them */
 };
+
+/* In a subnet or at the top: the key is missing. */
+#define CONFLICT_DETECTION_UNSET ((enum conflict_detection)(CONFLICT_DETECTION_YES + 1))
 
 /* The retention of events or of the lease history. */
 struct kept_record {
@@ -50,6 +54,10 @@ struct settings_record {
     struct option_list options6;
     struct lease_moment preferred;
     bool pair_serves_alone;
+    unsigned n_thresholds;
+    const struct threshold *thresholds;
+    enum conflict_detection conflict_detection;
+    struct ip4 service_address;
     struct bytes server_duid;
     unsigned n_former_duids;
     const struct bytes *former_duids;

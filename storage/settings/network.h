@@ -73,6 +73,9 @@ const struct pool *subnet_pool_of(const struct subnet *s, struct ip4 a);
 
 bool subnet_pools_contain(const struct subnet *s, struct ip4 a);
 
+/* Returns the subnet of @n in which @a is a host address, or NULL. */
+const struct subnet *network_subnet_of_host(const struct network *n, struct ip4 a);
+
 /* True when a client in @classes may get an address of @p. */
 bool pool_admits(const struct pool *p, const struct class_set *classes);
 

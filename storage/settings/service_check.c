@@ -2,7 +2,7 @@
 
 /* Validation of a network's IPv4 service address (virtual IP). */
 
-static const struct subnet *subnet_of_host(const struct network *n, struct ip4 a)
+const struct subnet *network_subnet_of_host(const struct network *n, struct ip4 a)
 {
     for (unsigned i = 0; i < n->n_subnets; i++) {
         if (subnet_has_host(&n->subnets[i], a)) {
@@ -33,7 +33,7 @@ void settings_check_service_address(struct problem_list *f, const struct network
         }
         return;
     }
-    subnet = subnet_of_host(n, n->service_address);
+    subnet = network_subnet_of_host(n, n->service_address);
     if (subnet == NULL) {
         problem_add(f, "service address %s: expected a host address of the network", address.text);
     } else if (subnet_pools_contain(subnet, n->service_address)) {

@@ -327,7 +327,7 @@ int recluster(
     struct store *s, struct bytes image, enum recluster_identity identity, struct instant wall)
 {
     const uint64_t id = recluster_id(image, identity);
-    int r = store_restore(s, image);
+    int r = store_applied_index(s) == 0 ? store_restore(s, image) : 0;
 
     if (r != 0) {
         return r;

@@ -45,8 +45,9 @@ enum recluster_identity {
 /* Returns the id of the cluster restored from @image. All its nodes compute the same id. */
 uint64_t recluster_id(struct bytes image, enum recluster_identity identity);
 
-/* Fills an empty store with @image, as a new cluster of the same name that begins at @wall. With 0,
- * it begins at the image's time, and all nodes get the same rows. Returns 0 or ERR_*. */
+/* Makes @s a new cluster of the same name that begins at @wall, after filling it with @image if it
+ * is empty. With 0, it begins at the image's time, and all nodes get the same rows. Returns 0 or
+ * ERR_*. */
 int recluster(
     struct store *s, struct bytes image, enum recluster_identity identity, struct instant wall);
 

@@ -17,6 +17,7 @@ networks:
 CHANGES = [
     ("link-without-network", "name: lan", "name: office", "no client is served on lan0"),
     ("node-outside-network", "192.168.77", "192.168.78", "will answer only relays on lan0"),
+    ("service-address-unreachable", "far,", "far, service-address: 10.9.0.250,", "at the service-address 10.9.0.250"),
     ("dns-server-is-node", "lan,", "lan, names: {zone: lab.example, server: 192.168.77.1, key: k},", "lab.example is node 1"),
     ("reservations-unmatched", "far,", "far, match-client-id: no,", "match-client-id: no: 1 (10.9.0.9)"),
 ]

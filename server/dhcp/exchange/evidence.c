@@ -78,7 +78,7 @@ static unsigned count_skipped(const struct serving_view *view)
 static bool shares_server_id(const struct exchange_head *h)
 {
     return !h->ingress.is_to_one_node &&
-           (h->arrival.is_ipv6 || !ip4_is_any(h->network->service_address));
+           (h->arrival.is_ipv6 || h->network->server_id_mode != SERVER_ID_OWN);
 }
 
 void exchange_note_answered(struct exchanges *x, const struct exchange_head *h)

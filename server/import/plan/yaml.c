@@ -208,6 +208,18 @@ static void write_reservations(struct yaml_out *y, struct plan_reservation *list
     (void)plan_reversed(list);
 }
 
+/* Returns the `conflict-detection` that stands at the top, for later networks too, or NULL. */
+static const char *detection_at_top(const struct plan *p)
+{
+    return p->pings_first && p->is_for_new_cluster ? "yes" : NULL;
+}
+
+static bool is_as_at_top(const struct plan *p, const struct plan_network *n)
+{
+    return detection_at_top(p) != NULL && n->conflict_detection != NULL &&
+           strcmp(n->conflict_detection, detection_at_top(p)) == 0;
+}
+
 static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *conflict_detection)
 {
     char address[IP4_TEXT_MAX];
@@ -340,7 +352,7 @@ static void write_network(struct yaml_out *y, const struct plan *p, const struct
         yaml_out_text(y, "subnets");
         yaml_out_list(y, YAML_OUT_BLOCK);
         for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-            write_subnet(y, s, n->conflict_detection);
+            write_subnet(y, s, is_as_at_top(p, n) ? NULL : n->conflict_detection);
         }
         yaml_out_list_end(y);
     }
@@ -439,6 +451,7 @@ static void write_plan(struct yaml_out *y, const struct plan *p)
     if (p->serves_alone) {
         settings_write_quorum_keys(y, p->may_be_pair, p->pair_serves_alone);
     }
+    yaml_out_pair(y, "conflict-detection", detection_at_top(p));
     write_duids(y, p);
     write_leasequery(y, p);
     plan_write_named(y, p);

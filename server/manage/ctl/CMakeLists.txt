@@ -82,6 +82,7 @@ add_library(ctl STATIC
   cluster/snapshot.c
   cluster/password_input.c
   cluster/snapshot_revert.c
+  cluster/snapshot_roles.c
   cluster/snapshot_rotate.c
   cluster/snapshot_secrets.c
   cluster/sql.c

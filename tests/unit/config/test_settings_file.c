@@ -656,6 +656,61 @@ TEST(a_network_inherits_what_it_does_without_quorum)
     assert_int_equal(n[2].spare, 0);
 }
 
+TEST(networks_inherit_the_backup_role_the_probe_and_the_virtual_ip)
+{
+    CLEANUP(settings_file_freep)
+    struct settings_file *file =
+        parse("networks:\n"
+              "- {name: a, subnets: [{subnet: 10.0.1.0/24}]}\n"
+              "- {name: b, subnets: [{subnet: 10.0.2.0/24, conflict-detection: arp}]}\n"
+              "- {name: c, subnets: [{subnet: 10.0.3.0/24}], delay-threshold: [], "
+              "server-identifier: own}\n"
+              "- {name: d, subnets: [{subnet: 10.0.4.0/24}], service-address: 10.0.4.5}\n"
+              "delay-threshold: [{node: 2, value: 10s}]\n"
+              "conflict-detection: yes\n"
+              "service-address: 10.0.1.5\n");
+
+    assert_non_null(file);
+
+    const struct network *n = file->value.networks;
+
+    assert_int_equal(n[0].thresholds[0].ms, 10000);
+    assert_int_equal(n[2].n_thresholds, 0);
+    assert_int_equal(n[0].subnets[0].conflict_detection, CONFLICT_DETECTION_YES);
+    assert_int_equal(n[1].subnets[0].conflict_detection, CONFLICT_DETECTION_ARP);
+    assert_int_equal(n[0].service_address.value, 0x0a000105);
+    assert_int_equal(n[0].server_id_mode, SERVER_ID_SHARED);
+    assert_int_equal(n[1].service_address.value, 0);
+    assert_int_equal(n[1].server_id_mode, SERVER_ID_FIXED);
+    assert_int_equal(n[1].server_id.value, 0x0a000105);
+    assert_int_equal(n[2].server_id_mode, SERVER_ID_OWN);
+    assert_int_equal(n[3].server_id_mode, SERVER_ID_SHARED);
+}
+
+TEST(the_virtual_ip_of_one_network_does_not_change_the_others)
+{
+    CLEANUP(settings_file_freep)
+    struct settings_file *file =
+        parse("networks:\n"
+              "- {name: a, subnets: [{subnet: 10.0.1.0/24}], service-address: 10.0.1.5}\n"
+              "- {name: b, subnets: [{subnet: 10.0.2.0/24}]}\n");
+
+    assert_non_null(file);
+    assert_int_equal(file->value.networks[1].server_id_mode, SERVER_ID_OWN);
+    assert_false(file->value.has_other_defaults); /* so it needs no higher feature level */
+}
+
+TEST(a_virtual_ip_at_the_top_needs_a_network_that_has_no_other)
+{
+    assert_null(parse("service-address: 10.0.9.5\n"
+                      "networks: [{name: a, subnets: [{subnet: 10.0.1.0/24}]}]\n"));
+    assert_non_null(strstr(told(), ":1:18: service-address: expected a host address"));
+    assert_null(parse(
+        "service-address: 10.0.1.5\n"
+        "networks: [{name: a, service-address: 10.0.1.6, subnets: [{subnet: 10.0.1.0/24}]}]\n"));
+    assert_non_null(strstr(told(), "its network has another one"));
+}
+
 TEST(only_a_network_that_serves_without_quorum_has_spare_addresses)
 {
     CLEANUP(settings_file_freep)
@@ -719,6 +774,9 @@ int main(void)
         cmocka_unit_test(a_list_where_a_mapping_belongs_is_told),
         cmocka_unit_test(what_is_read_can_be_encoded_and_decoded),
         cmocka_unit_test(a_network_inherits_what_it_does_without_quorum),
+        cmocka_unit_test(networks_inherit_the_backup_role_the_probe_and_the_virtual_ip),
+        cmocka_unit_test(the_virtual_ip_of_one_network_does_not_change_the_others),
+        cmocka_unit_test(a_virtual_ip_at_the_top_needs_a_network_that_has_no_other),
         cmocka_unit_test(only_a_network_that_serves_without_quorum_has_spare_addresses),
         cmocka_unit_test(bad_values_for_the_time_without_quorum_are_named_with_their_line),
         cmocka_unit_test(an_empty_or_misplaced_without_quorum_is_explained),

@@ -5,6 +5,7 @@
 #include "base/strbuf.h"
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
+#include "server/dhcp/io/host.h"
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/networks/link_forecast.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
@@ -15,7 +16,8 @@
 
 /*
  * The node warns if new settings lack the network of a link, leave a node without an address in its
- * network, name a node as DDNS server, or leave added reservations unmatched or without a subnet.
+ * network, have a virtual IP where no node is, name a node as DDNS server, or leave added
+ * reservations unmatched or without a subnet.
  * `settings edit`, `apply` and `rollback`, `settings check`, the API and the dashboard all show the
  * warnings.
  */
@@ -184,6 +186,57 @@ static void check_dns_server(
     }
 }
 
+/* Returns whether a node has a link to @n, or an address that will give it one. */
+static bool has_node_in(
+    const struct network *n, const struct status *s, const struct node_addresses *list)
+{
+    struct host_link own[HOST_LINKS_MAX];
+    const unsigned n_own = host_links(own);
+    bool is_so = false;
+
+    for (unsigned i = 0; i < n_own; i++) {
+        is_so |= network_subnet_of_host(n, own[i].address) != NULL;
+    }
+    for (unsigned i = 0; i < list->n; i++) {
+        is_so |= network_subnet_of_host(n, list->at[i].address) != NULL;
+    }
+    for (const struct status_member *m = s->members.at; m < s->members.at + s->members.n; m++) {
+        for (unsigned k = 0; k < m->links.n; k++) {
+            is_so |= bytes_equal(n->name, bytes_of_text(m->links.at[k]));
+        }
+    }
+    return is_so;
+}
+
+static void check_service_addresses(
+    struct review *r, const struct status *status, const struct node_addresses *list)
+{
+    const struct settings *s = network_map_settings(r->map);
+
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        const bool has_ipv4 = !ip4_is_any(n->service_address);
+        const struct ip address =
+            has_ipv4 ? ip_of4(n->service_address) : ip_of6(n->ipv6.service_address);
+        char text[IP_TEXT_MAX];
+
+        /* The IPv6 addresses of the nodes are unknown here, so only IPv4 subnets show a link. */
+        if (n->n_subnets == 0 || (!has_ipv4 && ip6_is_any(n->ipv6.service_address)) ||
+            has_node_in(n, status, list)) {
+            continue;
+        }
+        add(r,
+            "service-address-unreachable",
+            json_sprintf(
+                "nobody will answer at the service-address %s, because no node has an interface in "
+                "the network %.*s; next step: remove it, and write an address of the nodes' own "
+                "subnet as service-address %s",
+                ip_format(address, text),
+                (int)n->name.n,
+                (const char *)n->name.at,
+                has_ipv4 ? "at the top of the settings" : "under ipv6 of their network"));
+    }
+}
+
 static bool check_nodes(struct review *r)
 {
     static const struct call_task task = { collect_nodes, NULL };
@@ -199,6 +252,7 @@ static bool check_nodes(struct review *r)
         check_link_names(r, call->status);
     }
     check_peer_addresses(r, call->input, call->status->node);
+    check_service_addresses(r, call->status, call->input);
     for (unsigned at = 0; (n = settings_next_names(network_map_settings(r->map), &at)) != NULL;) {
         for (unsigned i = 0; i < n->n_servers; i++) {
             check_dns_server(r, call->input, n->zone, n->servers[i].address);

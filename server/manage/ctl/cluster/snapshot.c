@@ -19,6 +19,7 @@
 #include "server/config/read_file.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/cluster/as_owner.h"
+#include "server/manage/ctl/cluster/snapshot_roles.h"
 #include "server/manage/ctl/cluster/snapshot_secrets.h"
 #include "server/manage/ctl/output/duration.h"
 #include "server/manage/ctl/output/json_out.h"
@@ -369,6 +370,9 @@ int ctl_restore_snapshot(
 
     if (line != NULL && line->values[CTL_OPTION_NEW_IDENTITY] != NULL) {
         node.identity = RECLUSTER_NEW_IDENTITY;
+    }
+    if (file->value.tls.is_auto && node.node == 1 && node.n_members == 1) {
+        node.amend = snapshot_roles_keep;
     }
     if (strcmp(s->head.cluster, node.cluster) != 0) {
         return ctl_fail(

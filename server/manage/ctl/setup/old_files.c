@@ -62,6 +62,7 @@ int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **
 {
     f->set.plan->may_be_pair = true;
     f->set.plan->pair_serves_alone = pair_serves_alone;
+    f->set.plan->is_for_new_cluster = true;
     *ret_settings = plan_to_yaml(f->set.plan);
     return *ret_settings != NULL ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
 }

@@ -23,28 +23,62 @@ static const char *delay_in(const struct plan *router, const struct network *net
     return NULL;
 }
 
-static void let_wait(struct asking *a, const struct plan *router, uint64_t node)
+/* Returns how long @router waited, if that is the same in all networks. */
+static const char *delay_in_all(const struct plan *router, const struct settings *s)
 {
-    for (unsigned i = 0; i < a->settings->n_networks; i++) {
-        const char *delay = delay_in(router, &a->settings->networks[i]);
-        char path[QUESTION_PATH_MAX];
-        char value[QUESTION_VALUE_MAX];
+    const char *first = s->n_networks == 0 ? NULL : delay_in(router, s->networks);
 
-        if (delay != NULL) {
-            (void)snprintf(path, sizeof path, "networks/%u/delay-threshold", i);
-            (void)snprintf(value, sizeof value, "{node: %" PRIu64 ", value: %s}", node, delay);
-            question_append(a, path, value);
+    for (unsigned i = 1; i < s->n_networks && first != NULL; i++) {
+        const char *delay = delay_in(router, &s->networks[i]);
+
+        if (delay == NULL || strcmp(delay, first) != 0) {
+            return NULL;
+        }
+    }
+    return first;
+}
+
+static void add_threshold(struct asking *a, const char *path, uint64_t node, const char *delay)
+{
+    char value[QUESTION_VALUE_MAX];
+
+    (void)snprintf(value, sizeof value, "{node: %" PRIu64 ", value: %s}", node, delay);
+    question_append(a, path, value);
+}
+
+/* The nodes that the answers so far have named, each with the router whose place it takes. */
+struct named {
+    unsigned n;
+    uint64_t at[IMPORT_FILES_MAX];
+    const struct plan *routers[IMPORT_FILES_MAX];
+};
+
+/* Writes the thresholds once, for later networks too, unless they differ between the networks. */
+static void let_wait(struct asking *a, const struct named *named)
+{
+    const struct settings *s = a->settings;
+    bool are_alike = true;
+
+    for (unsigned k = 0; k < named->n; k++) {
+        are_alike = are_alike && delay_in_all(named->routers[k], s) != NULL;
+    }
+    for (unsigned k = 0; k < named->n && are_alike; k++) {
+        add_threshold(a, "delay-threshold", named->at[k], delay_in_all(named->routers[k], s));
+    }
+    for (unsigned k = 0; k < named->n && !are_alike; k++) {
+        for (unsigned i = 0; i < s->n_networks; i++) {
+            const char *delay = delay_in(named->routers[k], &s->networks[i]);
+            char path[QUESTION_PATH_MAX];
+
+            if (delay != NULL) {
+                (void)snprintf(path, sizeof path, "networks/%u/delay-threshold", i);
+                add_threshold(a, path, named->at[k], delay);
+            }
         }
     }
 }
 
-/* The nodes that the answers so far have named. */
-struct named {
-    unsigned n;
-    uint64_t at[IMPORT_FILES_MAX];
-};
-
-static bool add_node(struct named *named, const char *text)
+static bool add_node(struct named *named, const char *text, const struct plan *router)
 {
     uint64_t node = 0;
     bool is_good = values_parse_number(text, UINT32_MAX, &node) && node > 0;
@@ -53,6 +87,7 @@ static bool add_node(struct named *named, const char *text)
         is_good = is_good && named->at[i] != node;
     }
     if (is_good) {
+        named->routers[named->n] = router;
         named->at[named->n++] = node;
     }
     return is_good;
@@ -101,9 +136,7 @@ static void ask(
     if (answer == NULL) {
         return;
     }
-    if (add_node(named, answer)) {
-        let_wait(a, router, named->at[named->n - 1]);
-    } else if (strcmp(answer, "none") != 0) {
+    if (!add_node(named, answer, router) && strcmp(answer, "none") != 0) {
         question_close(a, answer, "a node's number, another one for each router, or none");
         return;
     }
@@ -124,4 +157,5 @@ void question_delays(struct asking *a)
     if (a->files->main != NULL) { /* if it is the only export and has a delay, it is the backup's */
         ask(a, a->files->main, n_routers > 1 ? 1 : 2, &named);
     }
+    let_wait(a, &named);
 }

@@ -1,0 +1,91 @@
+#include "server/manage/ctl/cluster/snapshot_roles.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "base/log.h"
+#include "server/config/settings_file.h"
+#include "server/config/thresholds.h"
+#include "storage/store_settings.h"
+
+/*
+ * Keeps the main and the backup server through a restore. The restored node is number 1, whichever
+ * it was, and those that join it get the next numbers. So the thresholds are renumbered: this node
+ * is known by its address, and the others are expected to join in the order of their old numbers.
+ */
+
+/* Returns the old number of @node. A host with a new address counts as the first of the @old. */
+static uint32_t old_number(const struct offline_node *node, const struct lineage *old)
+{
+    for (unsigned i = 0; i < old->n_nodes; i++) {
+        if (strcmp(old->nodes[i].address, node->members[0].address) == 0) {
+            return old->nodes[i].node;
+        }
+    }
+    return old->nodes[0].node;
+}
+
+/* A number stays if it will be given again, because a witness may have joined between servers. */
+static struct renumbering renumbering_of(const struct lineage *old, uint32_t self)
+{
+    struct renumbering r = { .n = 1, .at = { { self, 1 } } };
+    uint32_t next = 2;
+
+    for (const struct former_node *f = old->nodes; f < old->nodes + old->n_nodes; f++) {
+        if (f->node == self || (f->node > 1 && f->node <= old->n_nodes)) {
+            continue;
+        }
+        while (next != self && lineage_node(old, next) != NULL) {
+            next++;
+        }
+        r.at[r.n++] = (struct renumbered){ f->node, next++ };
+    }
+    return r;
+}
+
+static int put(const struct offline_node *node, struct store *s, const char *text)
+{
+    CLEANUP(settings_file_freep) struct settings_file *file = NULL;
+    struct config_problems *problems = calloc(1, sizeof *problems);
+    struct command c = {
+        .kind = COMMAND_PUT_SETTINGS,
+        .put_settings = { .version = network_map_version(store_map(s)) + 1,
+                         .comment = bytes_of_text("delay-threshold has the nodes' new numbers") },
+    };
+    int r =
+        problems == NULL ? ERR_NOMEM : settings_file_parse(bytes_of_text(text), problems, &file);
+
+    free(problems);
+    if (r == 0) {
+        settings_file_put(file, bytes_of_text(text), &c.put_settings);
+        r = offline_apply(node, s, c);
+    }
+    return r;
+}
+
+int snapshot_roles_keep(const struct offline_node *node, struct store *s)
+{
+    const struct settings *settings = network_map_settings(store_map(s));
+    struct lineage old;
+
+    recluster_plan(s, node->node, node->wall, &old);
+
+    const struct renumbering renumbering = renumbering_of(&old, old_number(node, &old));
+
+    if (old.n_nodes == 0 || !thresholds_are_renumbered(settings, &renumbering)) {
+        return 0;
+    }
+
+    char *source = store_settings_source(s);
+    char *text =
+        source == NULL ? NULL : thresholds_renumber(settings, bytes_of_text(source), &renumbering);
+    const int r = text == NULL ? 1 : put(node, s, text);
+
+    free(source);
+    free(text);
+    if (r > 0) {
+        log_warning("threshold-kept", "next=\"in the settings, correct delay-threshold\"");
+    }
+    return r < 0 ? r : 0;
+}
