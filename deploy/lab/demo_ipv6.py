@@ -79,8 +79,8 @@ class Ipv6Demo(Story):
         victim = self.lab.nodes[self.lease(router)[2]]
         second = Dhcpcd6(self.lab, "02:00:00:00:06:03")
         self.head(f"kill -9 of node {victim.number}, the one that answered")
-        began = time.monotonic()
         victim.kill()
+        began = time.monotonic()
         self.start_router(second)
         self.say(f"that is a new router, {time.monotonic() - began:.1f} s after the kill; the first one renews every 8 s")
         if not wait_for(lambda: self.lease(router)[2] != victim.number):

@@ -72,7 +72,7 @@ class Site:
     def cut_power(self, host):
         """The cable goes silent first, so that no reset of a connection tells the partner."""
         self.move(host.ports["lan"], None)
-        host.kill()
+        host.kill(at_once=True)
 
     def power_on(self, host):
         self.move(host.ports["lan"], self.bridge)
@@ -232,7 +232,7 @@ class Dhcpd(Site):
 
     def cut_power(self, host):
         if self.skips:
-            host.kill()  # the reset of its connection stands for the short max-response-delay
+            host.kill(at_once=True)  # the reset of its connection stands for the short max-response-delay
         super().cut_power(host)
 
     @staticmethod

@@ -67,7 +67,7 @@ def fill(server, leases, rate):
 
 def restart(server):
     node = server.lab.nodes[1]
-    node.kill()
+    node.kill(at_once=True)
     began = time.monotonic()
     node.start()
     take_precedence(node.process.pid, server.nice)

@@ -82,7 +82,7 @@ class Host(Node):
                 resolved = subprocess.run(["docker-compose", *options, "config"], cwd=self.folder, env=environment,
                                           stdout=subprocess.PIPE, check=True).stdout
                 if self.is_running():
-                    self.kill()
+                    self.kill(at_once=True)
                 self.create(**yaml.safe_load(resolved)["services"]["leasehold"])
                 self.start()
             case ["compose", "logs"]:

@@ -266,8 +266,7 @@ class Site(UsualLab):
         """The nodes may stay without quorum, so the cluster is of no further use."""
         self.serve_new_client()
         assert wait_for(lambda: all(map(self.has_leases, nodes)))
-        for node in nodes:
-            node.kill()
+        self.kill(*nodes)
         for node in nodes:
             harm(rng.choice(files(node)["raft/snapshot-*"]), how, rng)
         with nothing_deleted(nodes[0], "raft/snapshot-*"), nothing_deleted(nodes[1], "raft/snapshot-*"):
@@ -275,7 +274,7 @@ class Site(UsualLab):
                 with bad_disk(nodes[0], disk):
                     self.names_disk(nodes[0], disk)
                     self.keeps_page(nodes)
-                    nodes[0].kill()
+                    nodes[0].kill(at_once=True)
             self.keeps_page(nodes)
         assert all(map(self.has_leases, nodes)), "a database has lost leases"
         if all(node.is_ready() for node in nodes):
@@ -300,7 +299,7 @@ class Site(UsualLab):
             if disk:
                 with bad_disk(node, disk), nothing_deleted(node, kind if how else ""):
                     self.names_disk(node, disk)
-                    node.kill()
+                    node.kill(at_once=True)
         outcome = self.supervise(node)
         is_single = len(self.nodes) == 1
         assert outcome == "serves" or (outcome if is_single else kind in NEED_OWNER), f"the outcome is {outcome}"

@@ -110,7 +110,7 @@ def one_round(lab, serial, kills=True):
     change = Change(lab, serial)
     leader = wait_for(lambda: leader_of(lab), 20) or fail(lab, "no leader")
     maker = random.choice(list(lab.nodes.values()))
-    killer = threading.Timer(random.uniform(0, 0.12), leader.kill if kills else lambda: None)
+    killer = threading.Timer(random.uniform(0, 0.12), lambda: kills and leader.kill(at_once=True))
     killer.start()
     done = subprocess.run([lab.leasehold, *change.words, "--socket", maker.socket],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True)

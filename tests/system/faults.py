@@ -27,10 +27,9 @@ BOTH = ("peers", "lan")
 # -- processes
 
 @contextmanager
-def killed(lab, *nodes):
+def killed(lab, *nodes, at_once=False):
     """kill -9; started again at the end."""
-    for node in nodes:
-        node.kill()
+    lab.kill(*nodes, at_once=at_once)
     try:
         yield
     finally:
@@ -237,7 +236,7 @@ def cut_power(lab, node):
     data = os.path.join(node.folder, "data")
     assert os.path.ismount(data) and lab.mounts.count(data) == 1
     image = os.path.join(lab.folder, f"disk{lab.mounts.index(data)}")
-    node.kill()
+    node.kill(at_once=True)
     fd = os.open(data, os.O_RDONLY)
     fcntl.ioctl(fd, ext4_shutdown, struct.pack("I", without_flush))
     os.close(fd)
@@ -281,7 +280,7 @@ def fill(path):
 @contextmanager
 def without_database(lab, node):
     """Killed, and its database deleted: it is rebuilt from snapshot and log."""
-    node.kill()
+    node.kill(at_once=True)
     for ending in ("", "-wal", "-shm"):
         if os.path.exists(node.database + ending):
             os.remove(node.database + ending)
@@ -294,7 +293,7 @@ def without_database(lab, node):
 @contextmanager
 def with_damaged_database(lab, node, rng=random):
     """Killed, and bits of its database flipped, so many that rows are hit."""
-    node.kill()
+    node.kill(at_once=True)
     connection = sqlite3.connect(node.database)
     connection.execute("pragma wal_checkpoint(truncate)")  # so that the file is what is read
     connection.close()
@@ -309,7 +308,7 @@ def with_damaged_database(lab, node, rng=random):
 def with_damaged_log(lab, node, rng=random):
     """Killed, and a bit of its log flipped, in a segment or a snapshot. It finds that at its next start, and
     is healed by the others at the one after."""
-    node.kill()
+    node.kill(at_once=True)
     raft = os.path.join(node.folder, "data", "raft")
     files = sorted(f for f in os.listdir(raft) if f[0].isdigit() or f.startswith("snapshot-"))
     if files:
@@ -326,7 +325,7 @@ def with_damaged_log(lab, node, rng=random):
 
 def lose_disk(node):
     """Killed, and all that it had is lost; its file says that it is to join again."""
-    node.kill()
+    node.kill(at_once=True)
     data = os.path.join(node.folder, "data")
     for name in os.listdir(data):
         path = os.path.join(data, name)

@@ -64,7 +64,7 @@ def kill_and_start(lab, n_victims):
     for node in victims:
         if not node.is_running():
             raise SystemExit(f"node {node.number} ended by itself:\n{node.log_text()[-3000:]}")
-        node.kill()
+        node.kill(at_once=True)
     time.sleep(random.uniform(0, 0.6))
     for node in victims:
         node.start()

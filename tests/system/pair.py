@@ -29,9 +29,7 @@ def prepare(lab, spares):
 
 
 def cut_power(lab):
-    for node in lab.nodes.values():
-        if node.is_running():
-            node.kill()
+    lab.kill(*lab.awake())
 
 
 def reunite(lab):

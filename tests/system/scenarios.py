@@ -29,12 +29,12 @@ def scenario(name, limit=LIMIT_S, brief=0.0):
 @scenario("kill -9 of the answering node", KILL_LIMIT_S, brief=0.1)
 def kill_answering(t, seconds=1):
     _, answering = t.apart()
-    return t.under(faults.killed(t.lab, answering), seconds)
+    return t.under(faults.killed(t.lab, answering, at_once=True), seconds)
 
 
 @scenario("kill -9 of leader and answering node in one", KILL_BOTH_LIMIT_S, brief=0.1)
 def kill_both(t, seconds=1):
-    return t.under(faults.killed(t.lab, t.in_one()), seconds)
+    return t.under(faults.killed(t.lab, t.in_one(), at_once=True), seconds)
 
 
 @scenario("SIGSTOP of the leader", brief=2)

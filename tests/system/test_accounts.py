@@ -156,8 +156,7 @@ def test_a_password_works_after_a_restart_without_quorum_but_cannot_be_reset(lab
     add(first, "on-call", "admin")
     add(first, "former", "admin")
     change(first, "remove", "former")
-    for node in lab.nodes.values():
-        node.kill()
+    lab.kill(*lab.nodes.values())
     second.start()
     try:
         assert wait_for(lambda: second.ctl("status", check=False))

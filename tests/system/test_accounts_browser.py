@@ -87,8 +87,7 @@ def test_with_two_nodes_dead_the_link_of_the_message_leads_by_password_to_who_is
     client = RawClient(cluster.lab, cluster.lab.add_client("desk", "02:00:00:00:01:00"))
     assert client.obtain() and equal_rows(cluster.lab)
     client.close()
-    cluster.nodes[1].kill()
-    cluster.nodes[2].kill()
+    cluster.lab.kill(cluster.nodes[1], cluster.nodes[2])
     assert wait_for(messages, 90, 0.2), cluster.messages()
     link = messages()[0].link
     assert "get no address from node 3" in messages()[0].text

@@ -132,8 +132,7 @@ def test_the_last_node_renews_whom_it_knows_and_nobody_else(lab):
     known = RawClient(lab, lab.add_client("known", "02:00:00:00:0a:02"))
     assert known.obtain()
     assert equal_rows(lab) and known.address in {row[0] for row in rows(last)}
-    lab.nodes[2].kill()
-    lab.nodes[3].kill()
+    lab.kill(lab.nodes[2], lab.nodes[3])
     assert wait_for(lambda: "event=quorum-lost" in last.log_text())
     ack = wait_for(lambda: renew(lab, known, last))
     assert ack and ack.type == ACK and ack.yiaddr == known.address, f"{reasons(last)}\n{last.log_text()[-3000:]}"

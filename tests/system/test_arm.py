@@ -47,7 +47,7 @@ def test_it_serves_keeps_its_leases_and_shares_its_files_with_amd64(architecture
         assert eventually(lambda: obtain(lab, cable, 0).source == third.address)
         leases = leases_for(lab, cable, range(240))
 
-        first.kill()
+        first.kill(at_once=True)
         leases |= leases_for(lab, cable, range(240, 250))
         memory = guest.peak_memory()
         print(f"{architecture}: {memory / 1e6:.1f} MB with {len(leases)} leases")
@@ -56,7 +56,7 @@ def test_it_serves_keeps_its_leases_and_shares_its_files_with_amd64(architecture
         # Node 1 can get the last leases only from the disk that has lost its power.
         leases |= leases_for(lab, cable, [250])
         guest.cut_power()
-        second.kill()
+        second.kill(at_once=True)
         guest.boot()
         first.start()
         assert eventually(lambda: first.is_ready() and set(first.sql("select address, hw_address from active_leases")) == leases)

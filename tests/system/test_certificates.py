@@ -81,8 +81,7 @@ def test_clients_are_served_when_all_certificates_have_ended(lab, of):
     assert all(n.is_ready() and n.counts_all() for n in nodes)
     assert wait_for(lambda: last.sql("select count(distinct node) from events where kind = 'certificate-has-ended'") == [(3,)])
     assert serve_newcomer(lab, "after")
-    for node in nodes:  # a power cut
-        node.kill()
+    lab.kill(*nodes)  # a power cut
     for node in nodes:
         node.start()
     assert wait_for(lambda: all(n.is_ready() and n.counts_all() for n in nodes)), last.log_text()[-2000:]

@@ -37,7 +37,7 @@ def test_every_ack_outlives_the_death_of_each_node():
         for victim in sorted(nodes, key=lambda n: n is not leader_of(cluster.lab)):
             crowd = beside.submit(cluster.load, RATE, SECONDS, timers=True)
             time.sleep(SECONDS / 2)
-            victim.kill()
+            victim.kill(at_once=True)
             bound |= bound_in(crowd.result())
             victim.start()
             assert wait_for(lambda: all(n.is_ready() for n in nodes), 20), victim.log_text()[-3000:]

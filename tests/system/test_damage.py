@@ -177,7 +177,7 @@ def test_an_outgrown_database_stays_if_the_log_lacks_entries(sites, tmp_path, lo
     with open(node.database, "rb") as database:
         outcome = site.supervise(node)
         is_kept = os.fstat(database.fileno()).st_nlink > 0
-    node.kill()
+    node.kill(at_once=True)
     is_in_place = site.has_leases(node)  # for the page's way with its own database
     (data(node) / "filler").unlink(missing_ok=True)
     shutil.rmtree(log)
@@ -204,7 +204,7 @@ def test_the_database_is_compacted_only_once_the_log_has_proved_sound(sites):
     node.kill()
     leave_free(node, 11.5)  # less than the reserve, but more together with the database
     outcome = site.supervise(node)
-    node.kill()
+    node.kill(at_once=True)
     with_damage = n_rewrites()
     snapshot.write_bytes(sound)
     leave_free(node, 11.5)
@@ -225,7 +225,7 @@ def test_a_set_aside_database_stays_until_the_log_has_proved_sound(sites):
     with open(aside, "wb") as f:
         os.posix_fallocate(f.fileno(), 0, shutil.disk_usage(data(node)).free - (10 << 20))
     assert site.supervise(node) == "page" and aside.exists()
-    node.kill()
+    node.kill(at_once=True)
     snapshot.write_bytes(sound)
     assert site.supervise(node) == "serves" and not aside.exists()
 
@@ -315,7 +315,7 @@ def test_the_last_of_a_pair_outlives_a_full_disk_and_names_a_damaged_log():
         node.wait_until(lambda status: not status["majority"])
         with bad_disk(node, "full"), nothing_deleted(node):
             site.serve_new_client()
-            node.kill()
+            node.kill(at_once=True)
             site.names_disk(node, "full")
         node.wait_until(lambda status: status.get("outage", {}).get("serves"), 2 * PATIENCE_S)
         site.serve_known_client()

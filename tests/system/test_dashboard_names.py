@@ -261,8 +261,7 @@ def test_an_answer_waits_for_the_end_of_a_click(lab, page):
 def test_without_quorum_the_names_are_shown_and_no_change_is_offered(lab, page):
     page.enter(lab.node, "admin", "names?search=host149")
     page.until(lambda: page.named("Remove"))
-    for number in 2, 3:
-        lab.nodes[number].kill()
+    lab.kill(lab.nodes[2], lab.nodes[3])
     page.sees("You cannot edit here until more nodes are back.")
     page.until(lambda: not page.named("Remove"))
     page.press("Test again")

@@ -226,8 +226,7 @@ def test_the_thread_stands_behind_dhcp(cluster, host):
 def test_a_node_without_a_majority_answers_also_after_its_restart(cluster, host):
     last, *others = cluster.nodes.values()
 
-    for node in others:
-        node.kill()
+    cluster.kill(*others)
     last.wait_until(lambda status: not status["majority"] and not status["caught_up"])
     assert ask(host, last.address, PRINTER) == PRINTER_FOUND
     assert ask(host, last.address, f"nobody.{ZONE}").code == NXDOMAIN

@@ -189,8 +189,8 @@ def holds_on_the_wire(lab, segments, expected):
     assert not [s.name for s in failing for status in said if service_of(status, s.name)["proven_servers"]]
 
 
-def kill_the_first(lab):
-    lab.nodes[1].kill()
+def kill_the_first(lab, at_once=False):
+    lab.nodes[1].kill(at_once)
     return lab.nodes[2].wait_until(lambda status: not status["majority"] and not status["members"][0]["fresh"] and status)
 
 
@@ -289,7 +289,7 @@ def test_faults_of_a_disk(fault, numbers):
         ask_until(lab, segments,
                   lambda status, _: status["verdict"]["failover"] == NO and "well" not in status["verdict"]["headline"])
         assert wait_for(keeps_its_promises, 2 * PATIENCE_S)
-        kill_the_first(lab)
+        kill_the_first(lab, at_once=True)  # with that disk, they cannot come to rest
         assert wait_for(keeps_its_promises)
 
 

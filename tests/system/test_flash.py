@@ -62,7 +62,7 @@ def test_readers_and_a_restart_find_deferred_renewals(lab):
     office.defer()
     assert renewals_in(node.ctl("events")) >= office.n_renewals
     office.defer()
-    node.kill()
+    node.kill(at_once=True)
     node.start()
     assert wait_for(node.is_ready) and wait_for(lambda: office.stored() >= office.n_renewals)
 
@@ -104,11 +104,11 @@ def test_a_recovery_counts_the_renewals_that_are_only_in_the_log():
         office.defer()
         assert wait_for(lambda: applied_index(behind) >= applied_index(ahead))
         behind.sql("select count(*) from leases")  # its database is now the newer one
-        behind.kill()
+        behind.kill(at_once=True)
         index = applied_index(ahead)
         assert wait_for(lambda: office.client.rebind() and applied_index(ahead) > index + 3)
         for node in (ahead, *others):
-            node.kill()
+            node.kill(at_once=True)
         ahead.start()
         behind.start()
         words = [LEASEHOLD, "recover", "--dry-run", "--socket", behind.socket]

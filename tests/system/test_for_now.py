@@ -59,8 +59,7 @@ def refusal(node, *words):
 
 
 def lose(survivor, *dead):
-    for node in dead:
-        node.kill()
+    survivor.lab.kill(*dead)
     survivor.wait_until(lambda status: status["outage"]["may_go_on"])
 
 
@@ -73,7 +72,7 @@ def kill_at(node, words, start):
     before = node.log_text().count(words)
     start()
     assert wait_for(lambda: node.log_text().count(words) > before, 2 * PATIENCE_S, 0.002), node.log_text()[-3000:]
-    node.kill()
+    node.kill(at_once=True)
 
 
 def test_the_step_is_offered_and_each_node_returns_to_its_place():
@@ -186,7 +185,7 @@ def test_another_key_does_not_get_the_place_until_the_node_is_replaced():
         assert wait_for(lambda: any(member["refused"] for member in survivor.status()["members"]))
         assert roles(survivor) == {2: "voter"}
         old.finish()
-        old.kill()
+        old.kill(at_once=True)
 
         shutil.rmtree(data)
         os.mkdir(data)

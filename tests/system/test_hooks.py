@@ -78,7 +78,7 @@ def leader_of(lab):
 def replace_leader(lab):
     """Kills the leader, waits for another, and starts it again."""
     before = wait_for(lambda: leader_of(lab))
-    before.kill()
+    before.kill(at_once=True)
     assert wait_for(lambda: (found := leader_of(lab)) and found is not before)
     before.start()
     assert wait_for(before.is_ready, 20), before.log_text()[-3000:]

@@ -53,7 +53,7 @@ def test_clients_are_served_while_all_nodes_make_their_indexes(lab, tmp_path):
                               for n in range(LEASES)))
     lab.nodes[1].ctl("lease", "import", "dnsmasq", str(leases))
     assert wait_for(lambda: has(victim, "draft"))
-    victim.kill()
+    victim.kill(at_once=True)
     victim.start()
     for node in lab.nodes.values():
         assert wait_for(lambda n=node: "event=database-indexed" in n.log_text(), PATIENCE_S + ENDED / 2000)

@@ -29,7 +29,7 @@ def has_all(node, given):
 
 def one_kill(lab, namespace, given):
     victim = answering(lab)
-    victim.kill()
+    victim.kill(at_once=True)
     client = RawClient(lab, namespace)
     watch = Stopwatch(lab)
     ack = client.obtain(retry=REPEAT_S)  # nobody repeats sooner

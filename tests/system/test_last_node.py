@@ -42,8 +42,7 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
         laptop.extra.append((USER_CLASS, b"brief"))
         found = (NOERROR, [laptop.get().yiaddr])
         assert equal_rows(lab) and last.status()["outage"]["first_loss"] is None
-        for node in others:
-            node.kill()
+        lab.kill(*others)
 
         outage = outage_of(last)
         columns = "select renewed_at_ms, expires_at_ms, held_until_ms from"
@@ -91,7 +90,7 @@ def test_a_node_that_cannot_catch_up_after_its_start_leaves_dns_to_the_others(tm
         drop_above(lab, behind, 500)
         (tmp_path / "large.yaml").write_text(network_with_names() + f"# {'large ' * 500}\n")
         first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
-        behind.kill()
+        behind.kill(at_once=True)
         behind.start()
         assert wait_for(lambda: behind.get("/healthz") and ("node-stalled", 3) in alerts_by_id(behind), 4 * PATIENCE_S)
         before = questions_counted(behind)["BEHIND"]

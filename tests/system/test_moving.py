@@ -61,8 +61,8 @@ def test_a_running_node_follows_and_its_peer_learns_the_address(lab):
 
 def test_an_admin_tells_one_where_the_other_is_after_both_have_moved(lab):
     first, second = lab.nodes.values()
+    lab.kill(first, second)
     for node, address in ((first, "10.9.0.1"), (second, "10.9.0.2")):
-        node.kill()
         move(node, address)
     for node in (first, second):
         node.start()
@@ -80,7 +80,7 @@ def test_an_admin_tells_one_where_the_other_is_after_both_have_moved(lab):
 
     for node in (first, second):  # both remember it
         assert wait_for(lambda: "10.9.0." in pathlib.Path(node.folder, "data/places").read_text())
-        node.kill()
+    lab.kill(first, second)
     for node in (first, second):
         node.start()
     expect_cluster(lab)
@@ -94,8 +94,7 @@ def test_a_new_node_joins_the_moved_ones_and_restarts_for_a_move_only_with_quoru
     third.finish()
     expect_cluster(lab)
     assert "10.9.0.2:6767" in pathlib.Path(third.home, "node.yaml").read_text()
-    first.kill()
-    second.kill()
+    lab.kill(first, second)
     third.wait_until(lambda status: not status["majority"])
     move(third, "10.9.0.13")
     assert wait_for(lambda: "event=address-changing" in third.log_text(), 30)

@@ -308,7 +308,7 @@ def test_a_new_leader_looks_for_the_holder_and_a_node_alone_tells_the_name(lab, 
     holder.get()
     leader = lab.nodes[lab.nodes[1].status()["leader"]]
     newcomer.get()
-    leader.kill()
+    leader.kill(at_once=True)
     try:
         assert leads_to(lab, "heir", newcomer.address)
         second = next(node for node in lab.nodes.values() if node.is_running() and node.address != newcomer.server)

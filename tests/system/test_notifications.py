@@ -33,8 +33,7 @@ def one_node_is_killed():
 def two_nodes_are_killed():
     with cluster_with(ONE_RECEIVER + f"  heartbeat: {URL}/ping\n") as c:
         assert wait_for(lambda: {number for number, _ in c.requests("/ping")} == {1, 2, 3})
-        c.nodes[1].kill()
-        c.nodes[2].kill()
+        c.lab.kill(c.nodes[1], c.nodes[2])
         message = c.expect("Nodes 1 and 2 are unreachable", 20)
         assert "Bring node 1 (10.77.0.1) and node 2 (10.77.0.2) back" in message.text
         assert not wait_for(lambda: len(c.requests("/ping")) > 3, 65, 0.2)

@@ -62,8 +62,7 @@ def lab():
 
 
 def kill_all(lab):
-    for node in lab.nodes.values():
-        node.kill()
+    lab.kill(*lab.nodes.values())
 
 
 def start_today(lab):

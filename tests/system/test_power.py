@@ -39,8 +39,8 @@ def newcomer_is_served(lab):
 
 def test_nodes_wait_for_the_address_between_them_and_say_so(lab):
     nodes = lab.nodes.values()
+    lab.kill(*nodes)
     for node in nodes:
-        node.kill()
         lab.ip(node.namespace, "address", "flush", "dev", "peer0")
     for node in nodes:
         node.start()
@@ -55,8 +55,7 @@ def test_nodes_wait_for_the_address_between_them_and_say_so(lab):
 
 def test_clients_are_served_while_all_clocks_are_years_behind(lab):
     nodes = lab.nodes.values()
-    for node in nodes:
-        node.kill()
+    lab.kill(*nodes)
     for node in nodes:
         faults.set_skew(node, -3 * YEAR_MS)
         node.start()
@@ -135,8 +134,7 @@ def test_no_client_gets_the_address_of_a_node_that_has_been_off_since_before_the
     apply_settings(lab, network(pool="192.168.77.1-192.168.77.250"))
     known = [os.path.join(n.folder, "data", "addresses") for n in others]
     assert wait_for(lambda: all(os.path.exists(k) and f"3 {off.address}\n" in open(k).read() for k in known))
-    for node in lab.nodes.values():
-        node.kill()
+    lab.kill(*lab.nodes.values())
     lab.ip(off.namespace, "link", "set", "lan0", "down")
     for node in others:
         node.start()
@@ -168,8 +166,8 @@ def readdress(lab, node, address):
 
 def test_nodes_find_each_other_when_all_have_other_addresses(lab):
     nodes = lab.nodes.values()
+    lab.kill(*nodes)
     for node in nodes:
-        node.kill()
         readdress(lab, node, f"10.78.0.{node.number}/24")
         rewrite(node, r"10\.77\.0\.", "10.78.0.")
     for node in nodes:
@@ -199,8 +197,7 @@ def test_nodes_find_each_other_when_each_file_knows_its_own_new_address_alone(la
         assert wait_for(node.is_ready), node.log_text()[-2000:]
         assert wait_for(lambda: all_are_heard(lab)), node.log_text()[-2000:]
     assert wait_for(lambda: all(places(n).count("10.77.0.1") == 2 for n in nodes)), "each remembers both others"
-    for node in nodes:
-        node.kill()
+    lab.kill(*nodes)
     for node in nodes:
         node.start()
     assert wait_for(lambda: all(n.is_ready() for n in nodes)), lab.nodes[1].log_text()[-2000:]

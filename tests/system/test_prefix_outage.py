@@ -65,6 +65,6 @@ def test_the_spare_addresses_of_a_prefix_that_has_run_out_do_not_count():
         def left():
             return sum(s["left"] for s in survivor.status()["spares"])
         assert wait_for(lambda: ask_for_text(survivor, "PUT", "/v1/prefixes/told", body) and left() == 10, interval=1)
-        other.kill()
+        other.kill(at_once=True)
         assert wait_for(lambda: not survivor.status()["majority"]) and left() == 10
         assert wait_for(lambda: left() == 0, VALID_S + PATIENCE_S, 1)

@@ -53,11 +53,9 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         clients = [NamedClient(lab, namespace, f"pc{i}") for i in range(8)] + [NamedClient(lab, namespace, mac=PRINTER)]
         addresses = [client.get().yiaddr for client in clients]
         survivor.ctl("token", "add", "grafana", "--role", "read", "--cluster")
-        assert equal_rows(lab)
         survivor.kill()
         renewing, quiet = host_with_lease(lab, "renewing", 1), host_with_lease(lab, "quiet", 2)
-        for node in others:
-            node.kill()
+        lab.kill(*others)
 
         survivor.start()
         assert wait_for(lambda: ("no-majority", 1) in raised(survivor))
@@ -184,8 +182,7 @@ def test_of_five_nodes_only_the_survivor_with_the_newest_leases_recovers():
             behind.kill()
             address = client.get().yiaddr
             assert wait_for(lambda: bound(ahead) == {address})
-            for node in others:
-                node.kill()
+            lab.kill(*others)
         behind.start()
         assert wait_for(lambda: refuses("node 2 runs, and has newer leases")), recover(behind, "--dry-run")
         code, out = recover(ahead, "--yes")
@@ -202,9 +199,7 @@ def test_a_witness_that_has_the_only_data_left_warns_and_recovers():
         lab.start(network_with_names())
         client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
         address = client.get().yiaddr
-        assert equal_rows(lab)
-        first.kill()
-        second.kill()
+        lab.kill(first, second)
         assert wait_for(lambda: recover(witness, "--dry-run")[0] == 0)  # its election timeout is longer than the alert takes
         code, out = recover(witness, "--yes")
         assert code == 0 and "It is a witness: it will answer no client" in out, out
@@ -229,7 +224,7 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
                 assert wait_for(lambda: recover(survivor, "--dry-run")[0] == 0)
                 running = lab.spawn(survivor.namespace, *command(survivor, "--yes"))
                 assert wait_for(lambda: "event=recovering" in survivor.log_text(), interval=0.001)
-                survivor.kill()
+                survivor.kill(at_once=True)
                 running.kill()
                 survivor.start()
                 assert wait_for(survivor.status)

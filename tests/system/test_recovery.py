@@ -29,7 +29,7 @@ def test_a_cluster_is_made_anew_of_one_node_that_is_left(tmp_path):
         assert equal_rows(lab)
         assert clients[-1].obtain().type == ACK
         for node in lab.nodes.values():
-            node.kill()
+            node.kill(at_once=True)
         last = lab.nodes[3]
         before = os.path.join(last.folder, "before")
         code, out = snapshot("save", file, "--config", config(last))

@@ -168,7 +168,7 @@ def test_a_revert_that_is_cut_off_can_be_repeated(lab, node, tmp_path):
     with subprocess.Popen([LEASEHOLD, "snapshot", "revert", file, "--yes", "--socket", node.socket],
                           stdout=subprocess.DEVNULL) as command:
         assert wait_for(lambda: node.sql("select 1 from reservations limit 1"), 60, 0.01)
-        node.kill()
+        node.kill(at_once=True)
     node.start()
     lab.wait_until_serving()
     assert command.returncode != 0 and equal_rows(lab) and entered(node) != before

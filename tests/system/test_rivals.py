@@ -30,9 +30,7 @@ def begin(lab):
     lab.start(network_with_names())
     client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
     client.get()
-    assert equal_rows(lab)
-    for node in lab.nodes.values():
-        node.kill()
+    lab.kill(*lab.nodes.values())
     return client
 
 
@@ -87,7 +85,7 @@ def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
         assert wait_for(lambda: "runs, in another cluster" in recover(first, "--yes")[1])
 
         for node in lab.nodes.values():
-            node.kill()
+            node.kill(at_once=True)
         first.start()  # alone, it still serves nobody
         assert wait_for(lambda: recover(first, "--dry-run")[0] == 0) and stands_back(first)
         client.send(DISCOVER)
@@ -129,13 +127,13 @@ def test_an_old_cluster_that_went_on_serving_is_not_fenced():
             others[1].kill()
             first.start()
             assert wait_for(first.is_ready)
-            first.kill()
+            first.kill(at_once=True)
             others[1].start()
         assert wait_for(lambda: all(node.is_ready() for node in others))
         first.start()
         assert wait_for(lambda: stands_back(first)), first.log_text()[-2000:]
         for node in others:
-            node.kill()
+            node.kill(at_once=True)
             node.start()
         take_in(lab, others[0], first)
         assert not any(map(kept, others)) and equal_rows(lab) and address in bound(first)
@@ -173,7 +171,7 @@ def test_fenced_nodes_recover_from_their_kept_data_and_the_survivor_returns():
         for node in (second, third):
             node.start()
             assert wait_for(lambda n=node: is_fenced(n))
-        first.kill()
+        first.kill(at_once=True)
         assert "leasehold recover" in second.ctl("status", check=False)
         shutil.rmtree(*kept(third))
         code, out = recover(third, "--yes")
@@ -218,8 +216,7 @@ def test_a_recovery_reuses_neither_event_numbers_nor_ipv6_addresses():
             cable.macs[address] = holder.mac  # it answers Neighbor Solicitations
             assert wait_for(lambda: "bound" in others[0].ctl("events", "--json"))
             cursor = others[0].status()["last_event"]
-            for node in others:
-                node.kill()
+            lab.kill(*others)
             survivor.start()
             make_survivor(survivor)
 

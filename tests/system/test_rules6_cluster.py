@@ -164,7 +164,7 @@ def test_rule_130_and_146_a_node_that_is_cut_off_gives_nothing_and_takes_nothing
     with cut_off(lab, first, ["peers"]):
         reply = client.ask(REQUEST, ia_na())
         assert reply.addresses and site.nodes[reply.source] is not first
-        first.kill()
+        first.kill(at_once=True)
         first.start()
         assert wait_for(lambda: first.get("/readyz") == 503)
         assert site.nodes[client.renew().source] is not first

@@ -62,8 +62,7 @@ def test_a_node_that_was_away_uses_them_alone_after_a_restart_and_a_recovery():
         last.start()
         assert wait_for(lambda: last.sql("select count(*) from events where kind = 'secret-set' and fields like '%provider%'")
                         == [(1,)])
-        for node in (one, two, last):
-            node.kill()
+        lab.kill(one, two, last)
         last.start()
         alert = wait_for(lambda: messages(last, "are unreachable"), 4 * PATIENCE_S)[0]
         assert alert.headers["Authorization"] == f"Bearer {TOKEN}" and json.loads(alert.body)["click"].startswith(last.url)

@@ -188,8 +188,7 @@ def test_a_token_works_without_quorum_and_a_node_that_was_down_learns_of_its_rem
     third.stop()
     assert wait_for(first.is_ready)
     first.ctl("token", "remove", "gone", "--cluster")
-    first.kill()
-    second.kill()
+    lab.kill(first, second)
     second.start()
     assert wait_for(lambda: second.ctl("status", check=False))
     assert statuses(lab, kept, "127.0.2.3") == [200]

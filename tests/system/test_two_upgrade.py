@@ -192,9 +192,7 @@ def test_a_cluster_from_the_set_up_of_0_7_is_upgraded_under_load(nodes, tmp_path
 
 
 def leave_alone(lab):
-    assert equal_rows(lab)
-    for number in (2, 3):
-        lab.nodes[number].kill()
+    lab.kill(lab.nodes[2], lab.nodes[3])
     lab.nodes[1].wait_until(lambda status: status.get("majority") is False)
 
 

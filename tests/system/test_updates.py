@@ -148,7 +148,7 @@ def test_no_name_is_missing_after_dns_was_down_and_the_leader_was_killed(world):
     world.relay.release(*leaving)
     leader = leader_of(world.lab)
     leader.wait_until(lambda status: status.get("names_waiting", 0) >= len(coming) + len(leaving))
-    leader.kill()
+    leader.kill(at_once=True)
     leader_of(world.lab)
     for site in world.sites:
         site.server.start()

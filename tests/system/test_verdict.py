@@ -124,8 +124,7 @@ def test_the_outage_and_the_recovery(lab, page):
     node.wait_until(lambda status: status.get("verdict", {}).get("answering") == "All nodes answer", 60)
     assert wait_for(lambda: (log := node.log_text()).count("event=quorum-lost") == log.count("event=quorum-regained"))
     failed = now()
-    for number in (2, 3):
-        lab.nodes[number].kill()
+    lab.kill(lab.nodes[2], lab.nodes[3])
     assert says(node, "leasehold recover", r"\ANew clients get no address from node 1", "^1 .* no quorum$", "^lan .* nobody$")
     page.misses("Review and apply")
     page.sees("Draft: ")

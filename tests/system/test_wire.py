@@ -62,7 +62,7 @@ def test_a_peer_takes_the_place_of_an_address_in_the_second_subnet(wide):
     client.send(DISCOVER)
     offer = client.receive(PATIENCE_S, (OFFER,))
     assert offer.server_id == "10.42.0.1"
-    wide.nodes[1].kill()
+    wide.nodes[1].kill(at_once=True)
     ack = client.request(offer, seconds=PATIENCE_S)
     assert (ack.type, ack.yiaddr, ack.server_id) == (ACK, "10.42.0.51", "10.42.0.1")
 

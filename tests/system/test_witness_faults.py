@@ -55,7 +55,7 @@ def test_a_new_client_has_a_lease_soon_after_any_kill(trial, round_trip_ms):
         if not node.is_witness:
             trial.let_answer(node)
             let_lead(trial.lab, node)
-        node.kill()
+        node.kill(at_once=True)
         try:
             took = trial.fresh_client()
         finally:
@@ -90,7 +90,7 @@ def test_a_witness_that_alone_has_a_lease_leads_only_until_a_server_has_it(trial
     trial.wait_until_whole()
     second.kill()
     trial.fresh_client()
-    first.kill()
+    first.kill(at_once=True)
     before = trial.leaders()
     second.start()
     assert wait_for(second.is_ready)

@@ -64,9 +64,9 @@ class Breaker:
         self.now, self.ended, self.counts = [], {}, {}
         self.full_until = 0.0
         self.kinds = {
-            "kill -9": (6, lambda n: faults.killed(lab, n)),
-            "kill -9 of two": (2, lambda n: faults.killed(lab, n, self.other(n))),
-            "kill -9 of all": (1, lambda n: faults.killed(lab, *self.nodes)),
+            "kill -9": (6, lambda n: faults.killed(lab, n, at_once=True)),
+            "kill -9 of two": (2, lambda n: faults.killed(lab, n, self.other(n), at_once=True)),
+            "kill -9 of all": (1, lambda n: faults.killed(lab, *self.nodes, at_once=True)),
             "SIGSTOP": (5, lambda n: faults.stopped(lab, n)),
             "restart": (3, lambda n: faults.restarted(lab, n)),
             "peers cut": (3, lambda n: faults.cut_off(lab, n, ("peers",))),

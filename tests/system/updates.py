@@ -64,7 +64,7 @@ def try_server(options, kind):
             if serial in [rounds * (i + 1) // (KILLS + 1) for i in range(KILLS)]:
                 leader = leader_of(lab)
                 waited.append(leader.status()["names_waiting"])
-                leader.kill()
+                leader.kill(at_once=True)
                 leader.start()
         assert wait_for(lambda: leader_of(lab).status()["names_waiting"] == 0, 900, 0.5), "names still wait"
         assert equal_rows(lab)

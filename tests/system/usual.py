@@ -9,7 +9,6 @@ from lab import LAN, PATIENCE_S, Lab, Node, wait_for
 
 ANSWERS = ("--cluster-name", "lab", "--interface", "lan0", "--pool", f"{LAN}.100-{LAN}.200",
            "--router", f"{LAN}.254", "--dns", f"{LAN}.53", "--force")  # it would listen for other servers for seconds
-ROUND_S = 2  # the leader looks at the pools every second
 FSTAB = """\
 lab /run tmpfs defaults
 lab /var/lib tmpfs defaults
@@ -84,13 +83,4 @@ class UsualLab(Lab):
         for node in others:
             node.finish()
         self.wait_until_serving()
-        assert not others or wait_for(self.is_at_rest)
-
-    def is_at_rest(self):
-        """Every node has its spare addresses, or the leader takes no more: not every pool has some."""
-        lasting_or_closed = "select 1 from lease where hold & 18 union select 1 from node_run where is_lasting"
-        if len(self.nodes) > 2 and self.nodes[1].sql(lasting_or_closed):
-            return False  # they were a pair for a moment of their joins
-        index = self.nodes[1].status()["applied_index"]
-        return all(node.has_spares() for node in self.nodes.values()) or \
-            not wait_for(lambda: self.nodes[1].status()["applied_index"] > index, ROUND_S, 0.1)
+        self.settle(events=False)

@@ -83,5 +83,5 @@ def requests_lost(lab, *namespaces):
 
 def kill(node):
     """Returns the time at which it was dead, by the clock of a Tap."""
-    node.kill()
+    node.kill(at_once=True)
     return time.time()
