@@ -1,5 +1,4 @@
 """What must be true whenever everything works again, whatever has happened before."""
-import time
 
 from conftest import rows
 from lab import wait_for
@@ -48,8 +47,8 @@ def audit(lab, crowd, look=lambda: None, seconds=60):
             raise Failure(f"node {node.number} is not ready {seconds} s after the last fault:\n"
                           + node.log_text()[-2000:])
     crowd.pause()
-    time.sleep(1)  # what was acknowledged is in SQL within that
     try:
+        lab.settle(events=False)
         if not wait_for(lambda: len({repr(state(n)) for n in nodes}) == 1, 20):
             raise Failure("the nodes differ: " + repr([state(n)[0] for n in nodes]))
         lost = [text for node in nodes for text in crowd.ledger.missing(node)] + crowd.ledger.twice

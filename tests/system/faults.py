@@ -177,9 +177,19 @@ def make_skewable(lab, node):
 
 
 def make_skipping(lab, node):
-    """Before the node's start: set_skew() lets time pass for it, as if its host had slept."""
+    """Before the node's start: skip_to() lets time pass for it, as if its host had slept."""
     make_skewable(lab, node)
     node.environment.update(SKEW_SKIPS="1")
+
+
+def skip_to(lab, seconds):
+    """Lets time pass for all nodes, until they have skipped so many seconds in all. With quorum, they then come to rest:
+    at first each takes its peers for silent."""
+    has_quorum = lab.has_quorum()
+    for node in lab.nodes.values():
+        set_skew(node, seconds * 1000)
+    if has_quorum:
+        lab.settle(events=False)
 
 
 def give_time_server(lab, node):

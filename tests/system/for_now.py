@@ -8,7 +8,7 @@ import time
 import faults
 from alerts import raised
 from lab import PATIENCE_S, Inside, wait_for
-from pair import prepare
+from pair import have_stock
 from rawclient import ACK, NAK, Reply
 from recovery import recover
 
@@ -30,8 +30,8 @@ def assert_whole(lab):
     for node in lab.nodes.values():
         assert wait_for(lambda n=node: roles(n) == voters, 2 * PATIENCE_S, 0.2), node.log_text()[-3000:]
     lab.wait_until_serving()
-    if len(lab.nodes) == 2:
-        prepare(lab, 1)
+    lab.settle(events=False)
+    assert len(lab.nodes) != 2 or have_stock(lab, 1)
     for node in lab.nodes.values():
         assert wait_for(lambda n=node: not raised(n)), raised(node)
 
@@ -60,8 +60,7 @@ class WireWatch:
     def skip(self, seconds):
         """Lets time pass for the leases, and for the nodes, which need faults.make_skipping()."""
         self.skipped_s += seconds
-        for node in self.lab.nodes.values():
-            faults.set_skew(node, self.skipped_s * 1000)
+        faults.skip_to(self.lab, self.skipped_s)
 
     def watch(self):
         while not self.ending.is_set():

@@ -1,12 +1,9 @@
-"""Two nodes with `pair-serves-alone`: when they are prepared for a power cut, and what that leaves of a node."""
-import itertools
+"""Two nodes with `pair-serves-alone`: a power cut, what that leaves of a node, and their reunion."""
 import pathlib
 
-from conftest import equal_rows
 from lab import wait_for
 
 KEY = "pair-serves-alone: yes\n"
-_markers = (f"02:bb:00:00:00:{n:02x}" for n in itertools.count())
 
 
 def loans_file(node):
@@ -18,14 +15,9 @@ def spares_of(node):
     return next((s["left"] for s in node.status().get("spares", [])), 0)
 
 
-def prepare(lab, spares):
-    """Waits until each node would serve alone, with all that the pair has stored and so many spare addresses."""
-    for node in lab.nodes.values():
-        assert wait_for(lambda n=node: n.is_ready() and loans_file(n).exists() and spares_of(n) >= spares), \
-            f"node {node.number}: {node.ctl('status', check=False)}"
-    assert equal_rows(lab)
-    lab.nodes[1].ctl("block", "add", "--hw-address", next(_markers))  # an entry proves that those before it are committed
-    assert equal_rows(lab)
+def have_stock(lab, spares):
+    """Waits until each node has the file for serving alone, and so many spare addresses."""
+    return wait_for(lambda: all(loans_file(node).exists() and spares_of(node) >= spares for node in lab.nodes.values()))
 
 
 def cut_power(lab):

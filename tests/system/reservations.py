@@ -21,7 +21,6 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from api_socket import get  # noqa: E402
 from conftest import no_crash  # noqa: E402
 from lab import wait_for  # noqa: E402
-from members import nodes_of  # noqa: E402
 from reservation_paths import PATHS, Refused, Revert, table_of  # noqa: E402
 from reserved_hosts import NETWORKS, SQUATTER, Host4, Host6, Wire, address_in, network_of  # noqa: E402
 from usual import UsualLab  # noqa: E402
@@ -197,11 +196,6 @@ class Campaign:
             self.longest_s = max(self.longest_s, self.wire.now() - since)
         time.sleep(max(0, began + REST_S - time.monotonic()))
 
-    def is_whole(self):
-        """After a skip, each node takes its peers for silent at first, and hands no address over meanwhile."""
-        return all(node.is_ready() and all(peer["fresh"] for peer in nodes_of(node).values())
-                   and not node.sql("select 1 from node_run where away_since_ms > 0") for node in self.lab.nodes.values())
-
     def settle(self, pool, hosts):
         now, self.asked_at = self.wire.now(), {}
         self.starts_at = {host: now + self.random.choice((0, 0, STEP_S)) for host in hosts}
@@ -211,7 +205,6 @@ class Campaign:
         while self.starts_at or self.squats or self.waiting() or any(host.is_booting and host.address for host in self.hosts):
             assert self.wire.now() - now < ROUND_S, f"a host stays on the address of another: {self.node().status()['waits']}"
             self.wire.skip(STEP_S)
-            assert wait_for(self.is_whole)
             self.step(pool)
         node = self.node()
         assert wait_for(lambda: not node.status()["waits"]), node.status()["waits"]

@@ -60,8 +60,7 @@ class Wire:
 
     def skip(self, seconds):
         self.skipped_s += seconds
-        for node in self.lab.nodes.values():
-            faults.set_skew(node, self.skipped_s * 1000)
+        faults.skip_to(self.lab, self.skipped_s)
 
     def use(self, address, mac):
         with self.lock:

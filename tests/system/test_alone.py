@@ -11,7 +11,7 @@ from dhcp6 import fqdn
 from https import add_tokens
 from lab import LAN, LAN6, PATIENCE_S, wait_for
 from names import NamedClient
-from pair import cut_power, is_recorded, prepare, reunite, spares_of
+from pair import cut_power, is_recorded, reunite, spares_of
 from rawclient import RELEASE
 from rawclient6 import Cable, Client6
 
@@ -60,8 +60,6 @@ def test_the_last_node_shows_its_clients_also_after_a_restart_a_week_later():
         desk = lab.add_client("desk", "02:00:00:00:aa:01")
         known, new, guest = (NamedClient(lab, desk, name) for name in ("known", "newcomer", "guest"))
         known.get()
-        last.wait_until(lambda status: all(s["left"] for s in status["spares"]))
-        prepare(lab, 20)
         cut_power(lab)
         last.start()
         assert new.obtain(2 * PATIENCE_S, retry=0.25)

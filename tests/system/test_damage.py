@@ -14,7 +14,6 @@ from conftest import LEASEHOLD
 from damage import Site, bad_disk, data, files, harm, make_daily_backup, nothing_deleted
 from first_start import Visitor
 from lab import PATIENCE_S, Inside, run, wait_for
-from pair import prepare
 
 
 @pytest.fixture(scope="module")
@@ -310,7 +309,6 @@ def test_the_last_of_a_pair_outlives_a_full_disk_and_names_a_damaged_log():
         site.mount_disks()
         site.begin()
         partner, node = site.nodes.values()
-        prepare(site, 2)
         partner.kill()
         node.wait_until(lambda status: not status["majority"])
         with bad_disk(node, "full"), nothing_deleted(node):

@@ -366,8 +366,6 @@ def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses():
         shown = on_a_terminal(80, "status", "--socket", last.socket)
         assert "pair-serves-alone" in shown and "192.168.77.100  192.168.77.200" in shown and "192.168.77.250" in shown
         assert "..." not in shown and not [line for line in shown.splitlines() if len(line) > 80 and "\033" not in line], shown
-        assert wait_for(lambda: last.sql("select 1 from events where kind = 'service-address-taken' and node = 1"))
-        assert wait_for(last.has_spares)
         assert kill_the_first(lab)["alerts"][0]["title"] == "gw-a is down: node 2 has taken over"
         last.stop()
         last.start()
@@ -387,7 +385,6 @@ def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_pa
         name_host(lab.nodes[1], "gw-a")
         lab.start("without-quorum: serve\n" + network(headroom="16h"),
                   f"notify: {{to: [{{program: {fixed}}}, {{program: {named}, host-names: yes}}]}}\n")
-        assert wait_for(lab.nodes[2].has_spares)
         lab.nodes[1].ctl("notify", "add", "ops", "webhook=http://127.0.0.1:8080/")
         lab.nodes[1].ctl("notify", "test")
         kill_the_first(lab)

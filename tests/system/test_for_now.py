@@ -14,7 +14,7 @@ from alerts import raised
 from conftest import equal_rows, no_crash, usual_lab
 from for_now import WireWatch, assert_whole, go_on_alone, roles
 from lab import LAN, PATIENCE_S, wait_for
-from pair import is_recorded, prepare, spares_of
+from pair import have_stock, is_recorded, spares_of
 from rawclient import RawClient
 from receiver_servers import WEB, WebServer
 from recovery import kept, recover
@@ -41,8 +41,6 @@ def cluster(nodes=2):
             faults.make_skipping(lab, node)
         lab.start(SETTINGS)
         lab.desk = lab.add_client("desk", "02:00:00:00:aa:01")
-        if nodes == 2:
-            prepare(lab, 1)
         yield lab
 
 
@@ -81,7 +79,6 @@ def test_the_step_is_offered_and_each_node_returns_to_its_place():
         with contextlib.closing(WebServer(backup.namespace, 8080)) as receiver:
             main.ctl("notify", "add", "phone", f"ntfy={WEB}/phone")
             settings, guests = main.ctl("settings", "show"), [guest(lab)]
-            prepare(lab, 1)
             lose(backup, main)
             assert STEP in " ".join(backup.ctl("status", check=False).split())
             assert STEP in refusal(backup, "block", "add", "--hw-address", "02:00:00:00:00:66")
@@ -123,7 +120,6 @@ def test_power_cuts_during_the_step_and_during_the_return_need_no_second_step():
     with cluster() as lab:
         old, survivor = lab.nodes.values()
         known = guest(lab)
-        prepare(lab, 1)
         lose(survivor, old)
         for words in "event=recovering", "event=files-kept":
             if not kept(survivor):
@@ -225,11 +221,11 @@ def test_a_node_with_the_last_version_returns_because_the_upgrade_waits_for_it()
         survivor.stop()
         survivor.program = lab.leasehold
         survivor.start()
-        prepare(lab, 1)
+        lab.settle()
         lose(survivor, old)
         go_on_alone(survivor)
         assert "node 1" in refusal(survivor, "upgrade", "finish") and survivor.status()["feature_level"] == 8
         old.start()
         assert wait_for(lambda: roles(old) == roles(survivor) == {1: "voter", 2: "voter"}, 2 * PATIENCE_S)
-        prepare(lab, 1)
+        assert have_stock(lab, 1)
         no_crash(lab)

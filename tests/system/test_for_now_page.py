@@ -14,7 +14,7 @@ from conftest import name_host, no_crash, usual_lab
 from first_start import PASSWORD
 from for_now import WireWatch, assert_whole, roles
 from lab import LAN, PATIENCE_S, wait_for
-from pair import is_recorded, prepare
+from pair import is_recorded
 from rawclient import RELEASE, RawClient
 
 PRINTER, POOL, DAY_S, BLOCKED_S = "02:00:00:00:05:01", 16, 24 * 3600, 30
@@ -49,7 +49,7 @@ def set_up(lab):
     second.begin("join", json.loads(first.ctl("node", "invite", "--json"))["token"])
     second.finish()
     lab.wait_until_serving()
-    prepare(lab, 1)
+    lab.settle(events=False)
 
 
 def go_on_without_it(owner, survivor):
@@ -106,7 +106,6 @@ def test_one_button_and_a_return_after_a_day():
         with WireWatch(lab) as wire, Browser(gw_b.namespace, lab.folder) as owner:
             assert printer.obtain().yiaddr == f"{LAN}.12"
             for address, switch_on in (f"{LAN}.13", gw_a.start), (f"{LAN}.14", lambda: return_behind_blocked_port(lab, gw_a)):
-                prepare(lab, 0)
                 gw_a.kill()
                 assert wait_for(lambda: gw_b.status()["outage"]["may_go_on"])
                 go_on_without_it(owner, gw_b)

@@ -6,7 +6,7 @@ from commands import leasehold
 from conftest import usual_lab
 from lab import LAN, PATIENCE_S, wait_for
 from names import NamedClient
-from pair import cut_power, prepare, reunite
+from pair import cut_power, reunite
 from rawclient import RELEASE
 
 SETTINGS = f"""\
@@ -28,7 +28,6 @@ def test_a_guest_of_a_lone_node_is_kept_and_a_restart_leaves_a_gap():
         dead, last = lab.nodes.values()
         desk = lab.add_client("desk", "02:00:00:00:aa:01")
         early, guest = NamedClient(lab, desk, "early"), NamedClient(lab, desk, "guest")
-        prepare(lab, 20)
         cut_power(lab)
         last.start()
         assert early.obtain(2 * PATIENCE_S, retry=0.25)

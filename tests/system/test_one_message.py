@@ -7,7 +7,7 @@ import re
 from browser import Browser, visit
 from conftest import network, no_crash, usual_lab
 from lab import wait_for
-from pair import prepare, spares_of
+from pair import spares_of
 from rawclient import DISCOVER, OFFER, RawClient
 from terminal import on_a_terminal
 
@@ -103,7 +103,6 @@ def test_a_pair_has_a_full_disk_and_then_a_dead_router():
                 shows_one(page, "disk", "The disk of node 1 is nearly full", "Clients in lan are served", "Free some space", None)
             page.sees("All is well")
 
-            prepare(lab, 1)
             lab.nodes[2].kill()
             title, step = "Node 2 is down: node 1 keeps serving clients", r"Bring node 2 \(\S+\) back\.$"
             shows_one(page, "router", "Node 2 is unreachable", r"All clients are served\. You cannot edit", step,

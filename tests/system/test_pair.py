@@ -14,13 +14,13 @@ import pytest
 import accounts
 import faults
 from asker import AAAA, NOERROR, ask
-from conftest import ask_for_text, equal_rows, no_crash, serving
+from conftest import ask_for_text, no_crash, serving
 from dhcp6 import INFORMATION_REQUEST, fqdn, ia_na, ia_pd, text
 from dns_servers import add_host
 from lab import LAN, LAN6, PATIENCE_S, wait_for
 from named_prefixes import Radvd, becomes, named
 from names import ZONE, NamedClient
-from pair import cut_power, is_recorded, loans_file, prepare, reunite, spares_of
+from pair import cut_power, have_stock, is_recorded, loans_file, reunite, spares_of
 from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6
 from realclients import Dhclient, Dhcpcd, Udhcpc
@@ -143,8 +143,7 @@ def test_a_node_that_starts_alone_in_1970_without_its_database_gives_the_whole_s
         dead.ctl("notify", "add", "ops", f"webhook={WEB}/ops")
         router = Client6(cable, extra=[fqdn("anna")])
         had6, had, laptops = usable(router.obtain(ia_na(1), ia_pd(1))), addresses_of(known), laptop.get().yiaddr
-        assert len(had6) == 4 and wait_for(lambda: all(s["left"] for s in survivor.status()["spares"]))
-        prepare(lab, SPARES)
+        assert len(had6) == 4 and have_stock(lab, SPARES)
         cut_power(lab)
         for client in known:
             client.power_off()
@@ -200,7 +199,6 @@ def written_by(node):
 
 def test_loans_outlive_the_process_and_a_renewal_writes_nothing(lab, desk, monkeypatch):
     dead, survivor = lab.nodes.values()
-    prepare(lab, SPARES)
     restart_alone(lab, survivor)
     early = guests(lab, desk, 3)
     had, left = [guest.address for guest in early], spares_of(survivor)
@@ -222,7 +220,6 @@ def test_loans_outlive_the_process_and_a_renewal_writes_nothing(lab, desk, monke
 
 def test_a_file_that_cannot_be_replaced_is_removed_and_the_node_goes_on_lending(lab, desk):
     dead, survivor = lab.nodes.values()
-    prepare(lab, SPARES)
     restart_alone(lab, survivor)
     clients = guests(lab, desk, 1)
     obstacle = loans_file(survivor).with_suffix(".new")
@@ -242,11 +239,9 @@ def test_a_file_that_cannot_be_replaced_is_removed_and_the_node_goes_on_lending(
 
 
 def test_a_host_behind_a_repeater_keeps_its_address_when_it_reconnects(lab, desk):
-    prepare(lab, SPARES)
     host = RawClient(lab, desk)
     host.mac = bytes.fromhex("02000000aa01")  # of its frames: the desk answers ARP for it
     address = host.obtain().yiaddr
-    assert equal_rows(lab)
     lab.nodes[1].kill()
     assert wait_for(lambda: not lab.nodes[2].status()["majority"])
     lab.ip(desk, "address", "add", f"{address}/32", "dev", "eth0")
@@ -259,7 +254,6 @@ def test_a_host_behind_a_repeater_keeps_its_address_when_it_reconnects(lab, desk
 def test_a_damaged_or_missing_file_gives_no_lease_until_quorum_is_back(lab, desk):
     survivor = lab.nodes[2]
     known, = guests(lab, desk, 1)
-    prepare(lab, SPARES)
     restart_alone(lab, survivor)
     borrower, = guests(lab, desk, 1)
     new, path = RawClient(lab, desk), loans_file(survivor)
@@ -282,7 +276,6 @@ def test_a_damaged_or_missing_file_gives_no_lease_until_quorum_is_back(lab, desk
 
 def test_partner_wait_shortens_a_start_after_hours_off(lab, desk):
     survivor = lab.nodes[2]
-    prepare(lab, 1)  # a node that has lost its file has no full stock for an hour
     cut_power(lab)
     path = pathlib.Path(survivor.home, "node.yaml")
     path.write_text(path.read_text().replace("\ncluster:\n", "\ncluster:\n  partner-wait: 5s\n"))

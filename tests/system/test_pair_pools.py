@@ -8,7 +8,7 @@ import pytest
 from conftest import equal_rows, no_crash, serving
 from lab import LAN, PATIENCE_S, wait_for
 from load import Rounds, all_go_on, asking
-from pair import cut_power, is_recorded, loans_file, prepare, reunite
+from pair import cut_power, have_stock, is_recorded, loans_file, reunite
 from rawclient import ACK, DISCOVER, OFFER, REQUEST, RawClient
 from usual import UsualNode
 
@@ -116,7 +116,7 @@ def test_clients_are_served_while_a_third_node_comes_and_goes_and_the_key_change
     clients = [load.client for load in loads]
     assert is_recorded(second, clients)
 
-    prepare(lab, spares=5)
+    assert have_stock(lab, 5)
     cut_power(lab)
     second.start()
     had = [client.address for client in clients]

@@ -92,7 +92,6 @@ def test_every_place_has_the_same_counts():
             assert wait_for(lambda: node.sql("select used from pools union all select used from pools6") == [(3,), (3,)])
             assert_counts(node, used=3, free=15)
 
-            assert wait_for(node.has_spares)
             second.kill()
             assert wait_for(lambda: not node.is_ready())
             client = RawClient(lab, site.namespace)

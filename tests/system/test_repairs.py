@@ -44,7 +44,6 @@ def select_by_relay(client, node):
 def test_a_pair_replaces_only_a_silent_partner_which_later_asks_before_it_lends():
     with usual_lab(nodes=2) as lab:
         lab.start()
-        pair.prepare(lab, 10)
         first, second = lab.nodes.values()
         client = RawClient(lab, lab.add_client("desk", "02:00:00:00:aa:04"))
         with without_routes(lab):

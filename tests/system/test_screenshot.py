@@ -14,7 +14,6 @@ from accessibility import fetch_axe, violations
 from browser import Browser, visit
 from conftest import name_host, no_crash, usual_lab
 from lab import DHCRELAY, PATIENCE_S, wait_for
-from pair import prepare
 from rawclient import ACK, DISCOVER, OFFER, RawClient
 from receiver_servers import WebServer
 
@@ -205,7 +204,6 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             other_pages(page)
             campus(page)
 
-            prepare(lab, 1)
             sign_in(page, backup)
             main.kill()
             first.kill()

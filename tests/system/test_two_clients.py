@@ -126,7 +126,6 @@ def test_the_survivor_serves_everybody_and_each_keeps_its_address(victim):
         lab.add_router6("six", "far", f"{LAN6}::fe", "2001:db8:9::1")
         lab.start(SETTINGS)
         hosts = [kind(lab, place, role) for kind in (Host4, Host6) for place in PLACES for role in ROLES]
-        assert wait_for(survivor.has_spares)
         before, _ = boot([host for host in hosts if host.role in ("rebooting", "reserved")])
         for host, address in before.items():
             assert wait_for(lambda: rows_in(survivor, host.leases, host, address)), host.title
@@ -138,7 +137,6 @@ def test_the_survivor_serves_everybody_and_each_keeps_its_address(victim):
         for host in hosts:
             if host.role in ("reserved", "unseen"):
                 assert wait_for(lambda: has_open_hold(survivor, host)), host.title
-        assert equal_rows(lab)
 
         dead.kill()
         alone, waits = boot(hosts)

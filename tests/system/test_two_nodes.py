@@ -80,7 +80,6 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
             assert "spare" not in page.text().lower()
             page.looks_right("two-map")
 
-            assert wait_for(survivor.has_spares)
             dead.kill()
             assert RawClient(lab, desk).obtain()
             for name in ("home", "cluster"):
@@ -128,7 +127,6 @@ def test_released_addresses_wait_for_a_dead_node_and_an_operator_declares_it_off
         offer(first)
         lab.start("without-quorum: serve\nspare: 3\n" + network(headroom="16h"))
         client = RawClient(lab, lab.add_client("desk", "02:00:00:00:01:00"))
-        assert all(wait_for(node.has_spares) for node in lab.nodes.values())
         address = client.obtain().yiaddr
         assert equal_rows(lab) and json.loads(import_spares(first, 2))["imported"] == 2
         assert len(first.sql("select 1 from events where kind = 'leases-imported'")) == 1

@@ -12,7 +12,7 @@ from commands import refusal
 from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab, usual_lab
 from lab import LAN, PATIENCE_S, wait_for
 from load import Rounds, all_go_on, asking
-from pair import KEY, cut_power, is_recorded, loans_file, prepare, reunite, spares_of
+from pair import KEY, cut_power, have_stock, is_recorded, loans_file, reunite, spares_of
 from rawclient import ACK, RawClient
 from versions import HIGHEST, OLDER, restart
 
@@ -32,7 +32,6 @@ def test_two_nodes_restart_in_turn_and_every_client_is_answered():
             node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
         lab.start(SERVE)
         namespace = lab.add_client("load", "02:00:00:00:dd:40")
-        assert all(wait_for(node.has_spares) for node in lab.nodes.values())
         sleeper = RawClient(lab, namespace)  # its lease is older than the second start of either node
         asleep = sleeper.obtain().yiaddr
         loads = [Rounds(lab, namespace) for _ in range(6)]
@@ -74,7 +73,6 @@ def test_an_upgraded_pair_starts_alone_only_with_the_key(tmp_path):
             node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
         lab.start(SERVE)
         namespace = lab.add_client("load", "02:00:00:00:dd:42")
-        assert all(wait_for(node.has_spares) for node in lab.nodes.values())
         sleeper = RawClient(lab, namespace)  # only the older program has stored its lease
         asleep = sleeper.obtain().yiaddr
         (tmp_path / "pair.yaml").write_text(KEY + SERVE)
@@ -95,7 +93,7 @@ def test_an_upgraded_pair_starts_alone_only_with_the_key(tmp_path):
         reunite(lab)
         with asking(lab, namespace) as loads:
             apply_settings(lab, KEY + SERVE)
-            prepare(lab, spares=11)  # more than `spare`; a full stock waits for the hour after the power cut
+            assert have_stock(lab, 11)  # more than `spare`; a full stock waits for the hour after the power cut
         clients += [load.client for load in loads]
         had = [client.address for client in clients]
         cut_power(lab)
@@ -168,12 +166,10 @@ def test_a_cluster_from_the_set_up_of_0_7_is_upgraded_under_load(nodes, tmp_path
                 restart(lab, node, LEASEHOLD)
                 for either in (first, last) if node is first else ():
                     swap_reservations(either, tmp_path)
-                    assert wait_for(first.has_spares) and wait_for(last.has_spares)
                     either.kill()
                     loads.append(Rounds(lab, namespace, is_guest=True))
                     assert all_go_on(loads)
                     reunite(lab)
-                    assert is_recorded(either, [loads[-1].client])  # or the next kill may hit the only node with the loan
                 assert all_go_on(loads)
             first.wait_until(lambda status: status.get("feature_level_possible") == HIGHEST)
             first.ctl("upgrade", "finish")
@@ -230,7 +226,7 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
             lab.nodes[number].start()
         assert all(wait_for(node.is_ready) for node in lab.nodes.values())
         apply_settings(lab, SERVE)
-        assert all(wait_for(node.has_spares) for node in lab.nodes.values()) and known.obtain().yiaddr == address
+        assert all(node.has_spares() for node in lab.nodes.values()) and known.obtain().yiaddr == address
         assert "set without-quorum: serve" not in last.ctl("status")
         assert wait_for(lambda: metric(last, "holds_wait_for") == [])
         lab.nodes[3].kill()
@@ -270,7 +266,6 @@ def test_a_network_without_the_key_is_not_shown_as_served():
         dead, survivor = lab.nodes.values()
         lab.start(RENEW + "  - {name: far, without-quorum: serve,\n"
                           "     subnets: [{subnet: 10.9.0.0/24, pools: [{range: 10.9.0.10-10.9.0.99}]}]}\n")
-        assert wait_for(survivor.has_spares)
         dead.kill()
         survivor.wait_until(lambda status: status.get("outage", {}).get("serves"))
         assert wait_for(lambda: re.search(r"^lan .* nobody", survivor.ctl("status", check=False), re.M))

@@ -25,7 +25,6 @@ networks:
     lease-time: {{default: 12h, min: 5s}}
     subnets: [{{subnet: 192.168.76.0/22, conflict-detection: {detection}, pools: [{{range: {pool}}}]}}]
 """)
-    assert all(wait_for(node.has_spares) for node in lab.nodes.values() if not node.is_witness)
     return lab.add_client("desk", "02:00:00:00:aa:01")
 
 
