@@ -13,6 +13,8 @@ sys.path[:0] = [os.path.join(ROOT, "tests", "system"), os.path.join(ROOT, "deplo
 from debian import Debian, copy_package  # noqa: E402
 from lab import Lab  # noqa: E402
 
+pytest_plugins = ["seeding"]
+
 
 @pytest.fixture(scope="session")
 def package():

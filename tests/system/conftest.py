@@ -44,6 +44,8 @@ import waiting  # noqa: E402
 from lab import PATIENCE_S, Lab, request, wait_for  # noqa: E402
 from usual import UsualLab  # noqa: E402
 
+pytest_plugins = ["seeding"]
+
 # Nodes go by their hosts' names. Those of a lab share this one, which says nothing, so they go by their numbers anywhere.
 CLONE_NEWUTS = 0x04000000
 if ctypes.CDLL(None).unshare(CLONE_NEWUTS) == 0:

@@ -3,8 +3,9 @@
 An option is a pair (code, octets), so a test can send any. Reading is strict: a length that does not fit raises Malformed.
 """
 import ipaddress
-import os
 import struct
+
+from chance import chance
 
 (SOLICIT, ADVERTISE, REQUEST, CONFIRM, RENEW, REBIND, REPLY, RELEASE, DECLINE, RECONFIGURE, INFORMATION_REQUEST,
  RELAY_FORW, RELAY_REPL, LEASEQUERY, LEASEQUERY_REPLY, LEASEQUERY_DONE, LEASEQUERY_DATA) = range(1, 18)
@@ -63,7 +64,7 @@ def envelope(inner, link="::", peer="::", options=(), hops=0):
 
 def duid_uuid():
     """A new DUID that tells no hardware address."""
-    return b"\0\4" + os.urandom(16)
+    return b"\0\4" + chance.randbytes(16)
 
 
 def duid_ll(mac):

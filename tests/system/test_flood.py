@@ -1,10 +1,10 @@
 """A flood of messages from invented clients takes neither memory nor the service of those that are known."""
 import collections
-import os
 import socket
 import threading
 import time
 
+from chance import chance
 from conftest import network, serving_with_offline_ca
 from lab import wait_for
 from rawclient import ACK, DECLINE, DISCOVER, REQUEST, RawClient
@@ -32,7 +32,7 @@ def flood(cluster, namespace, n):
     server = (54, socket.inet_aton(cluster.nodes[1].address))
     sender = RawClient(cluster, namespace)
     for i in range(n):
-        sender.mac = sender.hardware = bytes([2]) + os.urandom(5)
+        sender.mac = sender.hardware = bytes([2]) + chance.randbytes(5)
         wanted = (50, socket.inet_aton(f"192.168.77.{100 + i % 101}"))
         kind = (DISCOVER, REQUEST, DECLINE)[i % 3]
         sender.send(kind, [wanted] if kind == DISCOVER else [wanted, server])

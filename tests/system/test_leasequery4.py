@@ -1,10 +1,10 @@
 """A relay asks dhcpd, and a cluster with its configuration imported, about the same clients: both tell it the same."""
-import os
 import socket
 import struct
 
 import pytest
 from both_servers import import_file
+from chance import chance
 from conftest import ask_for_text, no_crash, offline_ca_lab
 from faults import killed
 from lab import Inside, wait_for
@@ -42,7 +42,7 @@ class Relay:
         self.socket.settimeout(1)
 
     def send(self, server, kind, mac=b"", ciaddr="0.0.0.0", options=(), giaddr=FAR):
-        xid = os.urandom(4)
+        xid = chance.randbytes(4)
         header = bytes([1, len(mac) > 0, len(mac), 0]) + xid + bytes(4) + packed(ciaddr) + bytes(8) + packed(giaddr)
         body = sub_options((53, bytes([kind])), *options) + b"\xff"
         self.socket.sendto((header + mac.ljust(208, b"\0") + COOKIE + body).ljust(300, b"\0"), (server, 67))

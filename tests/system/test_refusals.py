@@ -11,6 +11,7 @@ import subprocess
 
 import faults
 import pytest
+from chance import chance
 from conftest import ask_for_text, equal_rows, network, no_crash, offline_ca_lab, rows
 from lab import wait_for
 from rawclient import ACK, RawClient
@@ -186,7 +187,7 @@ def test_a_damaged_database_is_rebuilt_without_a_hand(lab):
     connection.close()
     with open(node.database, "r+b") as f:
         f.seek(4096)
-        f.write(os.urandom(os.path.getsize(node.database) - 4096))
+        f.write(chance.randbytes(os.path.getsize(node.database) - 4096))
     node.start()
     assert wait_for(node.is_ready, 20), node.log_text()[-2000:]
     assert equal_rows(lab)
@@ -241,10 +242,10 @@ def test_garbage_on_both_ports_leaves_a_running_server(lab, monkeypatch):
     raw = RawClient(lab, namespace)
     from rawclient import udp_frame
     for n in range(500):
-        junk = os.urandom(n % 700)
+        junk = chance.randbytes(n % 700)
         raw.socket.send(udp_frame(raw.mac, b"\xff" * 6, "0.0.0.0", "255.255.255.255",
                                   (68, 67), junk))
-        head = b"\x01\x01\x06\x00" + os.urandom(232) + b"\x63\x82\x53\x63" + junk
+        head = b"\x01\x01\x06\x00" + chance.randbytes(232) + b"\x63\x82\x53\x63" + junk
         raw.socket.send(udp_frame(raw.mac, b"\xff" * 6, "0.0.0.0", "255.255.255.255",
                                   (68, 67), head))
     feeder = ("import os, socket\n"

@@ -1,9 +1,9 @@
 """Rules 101 to 118 of tests/RFC.md as a client sees them, from three nodes that are all equal."""
-import os
 import re
 
 import pytest
 from campus6 import FOREVER, FULL, LONG, OPTIONS, SETTINGS, STRANGER, TWIN, both, bound_rows
+from chance import chance
 from conftest import ask_for_text, serving
 from dhcp6 import (ADVERTISE, BOOT_FILE_URL, CLIENT_ID, CONFIRM, DECLINE, DNS_SERVERS, DOMAIN_SEARCH, IA_ADDRESS, IA_NA, IA_PD,
                    IA_PREFIX, IA_TA, INFORMATION_REQUEST, NEVER, REBIND, RELEASE, RENEW, REPLY, REQUEST, SERVER_ID, SOLICIT,
@@ -70,7 +70,7 @@ def test_rule_103_a_duid_of_another_size_is_dropped(site, size):
 
 
 def test_rule_103_a_duid_is_any_3_to_130_octets_and_counts_as_a_whole(site):
-    mac, long = new_mac(), b"\0\2" + os.urandom(127)
+    mac, long = new_mac(), b"\0\2" + chance.randbytes(127)
     duids = [b"\0\2\1", b"\0\1\1", long, long + b"\0", long + b"\1", b"\xff\xff" + mac, duid_ll(mac), duid_llt(mac, 1),
              duid_llt(mac, 2)]
     replies = [site.client(duid=duid).obtain() for duid in duids]

@@ -3,6 +3,7 @@ import os
 
 import pytest
 
+from chance import chance
 from churn import DISK_MB, alerts_of, data_of, pauses
 from conftest import apply_settings, no_crash, offline_ca_lab
 from dhcp6 import REQUEST, ia_na, u16s
@@ -25,7 +26,7 @@ networks:
 def flood(site, is_long=False):
     """Asks for 1600 addresses. Returns whether the last client is refused."""
     for _ in range(100):
-        long = {"duid": u16s(2) + os.urandom(128), "extra": [(USER_CLASS, u16s(250) + os.urandom(250))]}
+        long = {"duid": u16s(2) + chance.randbytes(128), "extra": [(USER_CLASS, u16s(250) + chance.randbytes(250))]}
         client = site.client(**long) if is_long else site.client()
         client.send(REQUEST, *map(ia_na, range(16)))
     reply = client.receive(2)

@@ -12,6 +12,7 @@ import tarfile
 import https
 import pytest
 from built import BUILD, EPOCH, TARGETS, VERSION, archive, deb, released, released_package, result, unpack_image, unpack_program
+from chance import chance
 from conftest import ROOT, network, no_crash, offline_ca_lab
 from first_start import ROUTERS, Visitor, uploads
 from lab import PEERS, run, wait_for
@@ -48,7 +49,7 @@ def typed(node, *words, check=True):
 
 def obtain(lab):
     """For a new client that MikroTik has made."""
-    with contextlib.closing(RawClient(lab, lab.cable, mac=bytes.fromhex("4c5e0c") + os.urandom(3))) as client:
+    with contextlib.closing(RawClient(lab, lab.cable, mac=bytes.fromhex("4c5e0c") + chance.randbytes(3))) as client:
         return client.obtain().yiaddr
 
 

@@ -11,6 +11,7 @@ import threading
 import time
 
 import pytest
+from chance import chance
 from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
 from lab import Inside, run, wait_for
 from rawclient import ACK, RawClient
@@ -86,7 +87,7 @@ def knock(namespace):
         connection.settimeout(5)
         try:
             if n % 2:
-                connection.sendall(os.urandom(n * 31))
+                connection.sendall(chance.randbytes(n * 31))
             else:
                 with context.wrap_socket(connection) as session:
                     session.sendall(b"LH")

@@ -2,7 +2,6 @@
 import base64
 import contextlib
 import json
-import os
 import re
 import socket
 import struct
@@ -11,6 +10,7 @@ import threading
 import types
 
 import pytest
+from chance import chance
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dns_servers import add_host
 from lab import LAN, PATIENCE_S, Inside, wait_for
@@ -100,7 +100,7 @@ def test_names_of_others_stay_and_those_of_a_former_server_are_adopted(world):
     for site in world.sites:
         add_by_hand(world, site, f"nas.{site.zone}", "A", "10.1.1.1")
         add_by_hand(world, site, f"carl.{site.zone}", "A", "10.1.1.2")
-        add_by_hand(world, site, f"carl.{site.zone}", "DHCID", dhcid_of(os.urandom(6), f"carl.{site.zone}"))
+        add_by_hand(world, site, f"carl.{site.zone}", "DHCID", dhcid_of(chance.randbytes(6), f"carl.{site.zone}"))
     machines = each(world, "new")
     for m in machines:
         m.site.update(f"add dora.{m.site.zone} 600 A {m.address}",
@@ -160,7 +160,7 @@ def test_no_name_is_missing_after_dns_was_down_and_the_leader_was_killed(world):
 def test_a_wrong_key_is_told_on_every_node_and_mended_by_a_reload(world):
     """Leases go on. Each node names the zone, the server and its word, and the node that lacks a key."""
     lab, right = world.lab, "".join(site.key for site in world.sites)
-    wrong = re.sub(r'secret ".*?"', f'secret "{base64.b64encode(os.urandom(32)).decode()}"', right)
+    wrong = re.sub(r'secret ".*?"', f'secret "{base64.b64encode(chance.randbytes(32)).decode()}"', right)
     for node in lab.nodes.values():
         n_read = node.log_text().count("event=dns-keys")
         give_keys(node, wrong)
