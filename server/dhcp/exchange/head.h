@@ -471,6 +471,14 @@ bool exchange_find_loan4(
 void exchange_end_loan(
     struct exchanges *x, const struct lender *lender, struct ip_prefix at, bool is_declined);
 
+/* Notes that the client has selected @at, whose hold is @held. If that is a spare address of a
+ * peer, the client has left this node's. */
+void exchange_note_selected(
+    struct exchanges *x,
+    const struct lender *lender,
+    struct ip_prefix at,
+    const struct lease_period *held);
+
 void exchange_lending_withdraw(struct exchanges *x); /* cancels its proposals */
 
 /* ---- loan_saver.c */

@@ -31,6 +31,10 @@
  * returns, the leader ends no lease and no DNS name until the nodes have recorded their loans, or
  * ten seconds have passed.
  *
+ * A client may have spare addresses from two nodes, and the log keeps the one that is recorded first.
+ * So a node abandons its loan when it sees the client select a peer's, and records the loans of its
+ * last process, which may have run out long ago, only after the peers have had time for theirs.
+ *
  * A node already answers by loans when its majority needs a peer that is stopping or disconnected,
  * so no client waits for the failure to be detected. It does the same while its majority needs a
  * disk that hangs, and while a pair has no leader.
@@ -44,6 +48,7 @@ enum {
     VISITS_MAX = 4096, /* loans per tick */
     VISITS_NEXT = 8,   /* and after each result, so that recording keeps the pace of the log */
     ALONE_MS = 3000,   /* without quorum, until the file may be partial; an election takes less */
+    PEERS_FIRST_MS = 2000, /* with quorum, until inherited spare addresses are recorded */
 };
 
 struct record {
@@ -70,6 +75,7 @@ struct lending {
     struct instant marked_until; /* monotonic; valid while there are any */
     bool has_spare;              /* likewise: a spare address has been among them */
     struct instant alone_since;  /* monotonic */
+    struct instant quorum_since; /* likewise */
     uint64_t partial_in; /* the first version of the file that says it may be partial; 0: none */
     struct unlisted unlisted;
     struct stays stays;
@@ -354,7 +360,7 @@ int exchange_inherit_loans(struct exchanges *x)
                                    ? bytes_of(NULL, 0)
                                    : x->proposer.saved_loans(x->proposer.data);
 
-    l->alone_since = exchanges_now(x);
+    l->alone_since = l->quorum_since = exchanges_now(x);
     note_lost_stays(x, saved.n > 0);
     if (saved.n == 0) {
         return 0;
@@ -513,6 +519,24 @@ void exchange_end_loan(
     }
 }
 
+void exchange_note_selected(
+    struct exchanges *x,
+    const struct lender *lender,
+    struct ip_prefix at,
+    const struct lease_period *held)
+{
+    const struct loans *loans = x->lending->loans;
+
+    if (!lease_period_is_open_spare(held) || held->node == lender->node) {
+        return;
+    }
+    for (const struct loan *l = loans_next(loans, NULL); l != NULL; l = loans_next(loans, l)) {
+        if (l->is_spare && l->client == lender->client && l->at.length == at.length) {
+            exchange_end_loan(x, lender, l->at, false);
+        }
+    }
+}
+
 /* ---- Recording */
 
 static void visit(struct exchanges *x, unsigned max);
@@ -616,7 +640,8 @@ static struct seconds rest_of(struct instant until, struct instant now)
         instant_max(until, instant_add_ms(now, 1)), instant_add_ms(now, -999));
 }
 
-/* An abandoned loan would keep this node from vouching, and so hold up every closed hold. */
+/* A loan that the log lacks in whole or in part would keep this node from vouching, and so hold up
+ * every closed hold. */
 static void propose_wait(
     struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
 {
@@ -647,13 +672,24 @@ static void set_rest(struct seconds *lease, struct seconds *hold, struct seconds
 static void propose(
     struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
 {
-    const struct seconds left = rest_of(loan->until, now);
+    struct seconds left = rest_of(loan->until, now);
     const uint64_t version = network_map_version(store_map(x->store));
     struct bind6_item item;
     struct command c;
 
     if (command_decode(x->lending->decoder, bytes_of(loan->bind, loan->n_bind), &c) != 0) {
         return;
+    }
+
+    /* After a start, a loan counts as running for an hour. The row is to show the lease that was
+     * given, by which a stand-in is known, so the rest of that hour becomes a former hold. */
+    const struct seconds given = c.kind == COMMAND_BIND ? c.bind.lease : c.bind6.items[0].lease;
+
+    loan->is_understated =
+        left.value > given.value && loan->is_marked && store_has(x->store, FEATURE_OWN_WAITS);
+    left = loan->is_understated ? given : left;
+    if (loan->is_inherited) { /* its date would also come before a peer's record of a later loan */
+        *(c.kind == COMMAND_BIND ? &c.bind.lent_at : &c.bind6.lent_at) = (struct instant){ 0 };
     }
     /* The client has the lease, whatever new settings say about its classes. */
     if (c.kind == COMMAND_BIND) {
@@ -676,6 +712,12 @@ static bool needs_record(const struct loan *loan, struct instant now)
            (loan->is_spare && loan->is_uncertain);
 }
 
+static bool lets_peers_go_first(const struct exchanges *x, const struct loan *loan)
+{
+    return loan->is_inherited && loan->is_spare &&
+           exchanges_now(x).ms - x->lending->quorum_since.ms < PEERS_FIRST_MS;
+}
+
 /* Returns whether a start would know that a Bind for @loan may be applied. */
 static bool is_ready(const struct exchanges *x, const struct loan *loan)
 {
@@ -693,10 +735,16 @@ static bool may_propose(struct exchanges *x, struct loan *loan)
     return is_ready(x, loan);
 }
 
+/* Returns whether the log has all that the client may have been promised. */
+static bool is_whole_in_log(const struct loan *loan)
+{
+    return loan->state == LOAN_RECORDED && (!loan->is_understated || loan->is_awaited);
+}
+
 static bool is_over(const struct exchanges *x, const struct loan *loan, struct instant now)
 {
     return store_applied_index(x->store) >= loan->index &&
-           (loan->state == LOAN_RECORDED || !instant_before(now, end_of(loan)));
+           (is_whole_in_log(loan) || !instant_before(now, end_of(loan)));
 }
 
 static void unmark(struct exchanges *x, bool *is_marked, struct instant now)
@@ -727,7 +775,7 @@ static void advance(
     if (loan->is_inherited && !view->has_kept_loans) {
         forget(x, loan, now); /* its address may have been lent again since */
     } else if (needs_record(loan, now)) {
-        if (record != NULL && may_propose(x, loan)) {
+        if (record != NULL && may_propose(x, loan) && !lets_peers_go_first(x, loan)) {
             propose(x, record, loan, now);
         }
     } else if (is_over(x, loan, now)) {
@@ -740,7 +788,7 @@ static void advance(
     } else if (loan->is_awaited) {
         unmark(x, &loan->is_marked, now);
     } else if (
-        record != NULL && loan->is_marked && loan->state != LOAN_RECORDED &&
+        record != NULL && loan->is_marked && !is_whole_in_log(loan) &&
         store_has(x->store, FEATURE_OWN_WAITS)) {
         propose_wait(x, record, loan, now);
     }
@@ -759,6 +807,7 @@ static void visit(struct exchanges *x, unsigned max)
         exchange_network_serving(x, false, bytes_of_text(""), &view);
         follow_run(l, &view);
     }
+    l->quorum_since = view.has_majority ? l->quorum_since : now;
     l->is_recording |= view.has_majority && !tell_history(x);
     for (unsigned i = 0; i < n && i < max; i++) {
         const struct loan *next = loans_next(l->loans, NULL);

@@ -32,8 +32,9 @@ struct loan {
     enum loan_state state;
     uint64_t index;
     bool is_spare;
-    bool is_marked;  /* it is within a marked hold, which does not wait for it by itself */
-    bool is_awaited; /* it is abandoned, and the log has made its hold wait for it */
+    bool is_marked;      /* it is within a marked hold, which does not wait for it by itself */
+    bool is_awaited;     /* it is abandoned or understated, and the log has made its hold wait */
+    bool is_understated; /* its record ends before `until` */
     bool is_declined;
     bool is_proposed;  /* a Bind for it waits for its result */
     bool is_outdated;  /* the client has renewed it since that was proposed */

@@ -119,6 +119,81 @@ TEST(a_spare_address_is_proposed_only_when_the_file_says_so)
     assert_int_equal(machine_row(address)->state, LEASE_BOUND);
 }
 
+TEST(an_inherited_spare_address_is_recorded_after_those_of_the_partner)
+{
+    const struct ip4 address = borrow(1);
+
+    crash();
+    reunite();
+    assert_true(lease_period_is_spare(&machine_row(address)->period));
+    reunite();
+    assert_int_equal(machine_row(address)->state, LEASE_BOUND);
+}
+
+TEST(an_inherited_loan_replaces_no_lease_although_cluster_time_has_stood_still)
+{
+    const struct instant stood_at = node.cluster_time;
+    const struct ip4 stale = borrow(1);
+
+    crash();
+    node.cluster_time = stood_at;
+    node.view.has_majority = true;
+
+    const struct ip4 used = obtain(1);
+
+    for (unsigned i = 0; i < 3; i++) {
+        reunite();
+    }
+    assert_int_not_equal(used.value, stale.value);
+    assert_int_equal(machine_row(used)->state, LEASE_BOUND);
+}
+
+TEST(an_inherited_loan_is_recorded_as_it_was_given_and_held_for_the_hour)
+{
+    site6_apply(&node, SMALL_POOLS "  lease-time: 3m\n");
+
+    const struct ip4 address = borrow(1);
+
+    crash();
+    for (unsigned i = 0; i < 3; i++) {
+        reunite();
+    }
+    assert_true(vouches());
+    assert_in_range(machine_row(address)->expires_at.ms - node.cluster_time.ms, 170000, 180000);
+    give_back(MESSAGE_RELEASE, 1, address);
+    one_node_wait(&node, HOUR_MS - 60000);
+    tend_all();
+    assert_true(lease_period_is_closed(&machine_row(address)->period) && is_held(address));
+}
+
+static struct ip_prefix spare_of_partner(bool is_ipv6)
+{
+    struct spare_walk w = { .network = lan(), .node = 2, .is_ipv6 = is_ipv6 };
+
+    assert_true(store_next_spare(node.store, &w));
+    return w.at;
+}
+
+TEST(a_loan_is_not_recorded_if_its_client_has_selected_the_partners)
+{
+    const struct ip4 kept = borrow(2), left = borrow(1);
+    const struct ip4 theirs = ip_as4(spare_of_partner(false).network), id2 = { 0xc0a80102 };
+    char theirs6[IP_TEXT_MAX];
+
+    (void)site6_exchange(&node, MSG6(REQUEST, 1, .na = "", .waited_ms = 5000));
+    assert_int_equal(save(true), 1);
+
+    const struct last_reply6 left6 = site6_last_reply(&node);
+
+    (void)client_send(&node, client_selecting(1, theirs, id2));
+    (void)site6_exchange(
+        &node, MSG6(REQUEST, 1, .na = ip_format(spare_of_partner(true).network, theirs6)));
+    reunite();
+    assert_int_equal(machine_row(kept)->state, LEASE_BOUND);
+    assert_int_not_equal(machine_row(left)->state, LEASE_BOUND);
+    assert_false(site6_is_bound(&node, left6.address));
+}
+
 TEST(a_recorded_spare_address_stays_in_the_file_until_that_is_proven)
 {
     const struct ip4 address = borrow(1);
@@ -272,6 +347,10 @@ int main(void)
         CASE(a_spare_address_is_proposed_only_when_the_file_says_so),
         CASE(a_recorded_spare_address_stays_in_the_file_until_that_is_proven),
         CASE(a_start_does_not_vouch_until_the_loans_of_its_file_are_recorded),
+        CASE(an_inherited_spare_address_is_recorded_after_those_of_the_partner),
+        CASE(an_inherited_loan_replaces_no_lease_although_cluster_time_has_stood_still),
+        CASE(an_inherited_loan_is_recorded_as_it_was_given_and_held_for_the_hour),
+        CASE(a_loan_is_not_recorded_if_its_client_has_selected_the_partners),
         CASE(a_start_knows_the_client_of_a_loan_and_what_was_declined),
         CASE(the_loans_of_a_file_that_was_rolled_back_are_not_recorded),
         CASE(another_run_saves_a_loan_again),

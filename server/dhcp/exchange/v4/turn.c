@@ -100,6 +100,18 @@ static void note_given_up(struct exchanges *x, const struct exchange4 *e)
     }
 }
 
+static void note_selected(struct exchanges *x, const struct exchange4 *e)
+{
+    struct lease row;
+
+    if (exchanges_n_unrecorded(x) > 0 &&
+        lease_table_find(store_leases(x->store), e->request.address, &row)) {
+        const struct lender lender = exchange4_lender(x, e);
+
+        exchange_note_selected(x, &lender, ip_prefix_of_host4(row.address), &row.period);
+    }
+}
+
 /* Any message but a DISCOVER shows that the client has received its last rapid commit. */
 static void end_rapid_commits(struct exchanges *x, const struct exchange4 *e)
 {
@@ -306,6 +318,7 @@ static enum reason decide_turn(
         verdict.wait_ms == 0 ? 0 : e->head.now.ms - e->head.arrival.received.ms + verdict.wait_ms;
     e->server_id = verdict.server_id;
     if (kind == REQUEST_SELECTING) {
+        note_selected(x, e);
         note_choice(x, e, &facts);
         exchange4_note_choice(x, e);
         exchange4_note_selected_peer(x, e);

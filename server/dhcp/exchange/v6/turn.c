@@ -102,6 +102,21 @@ static void note_reachability(struct exchanges *x, const struct exchange6 *e)
     }
 }
 
+static void note_selected(struct exchanges *x, const struct exchange6 *e)
+{
+    const struct request6 *q = &e->request;
+    struct lease6 row;
+
+    for (const struct request6_ia *ia = q->ias; ia < q->ias + q->n_ias; ia++) {
+        if (ia->n_items > 0 &&
+            lease6_table_find(store6_leases(x->store), request6_items(q, ia)[0], &row)) {
+            const struct lender lender = in_hold6_lender(exchange6_lender(x, e), ia->iaid);
+
+            exchange_note_selected(x, &lender, ip_prefix_of6(row.prefix), &row.period);
+        }
+    }
+}
+
 /* After a RELEASE or DECLINE the client may have dropped its leases, even if no command commits. */
 static void note_given_up(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
 {
@@ -215,6 +230,9 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
     }
     if (is_new && exchange6_gives_up(e)) {
         note_given_up(x, e, cluster_time);
+    }
+    if (is_new && e->kind == REQUEST6_REQUEST && exchanges_n_unrecorded(x) > 0) {
+        note_selected(x, e);
     }
     verdict = decide_turn(x, e, cluster_time);
     h->turn = verdict.turn;
