@@ -18,7 +18,7 @@ static struct list list_of(const struct settings *s, unsigned i)
                : (struct list){ s->thresholds, s->n_thresholds };
 }
 
-static uint32_t number_of(const struct renumbering *r, uint32_t node)
+uint32_t thresholds_new_number(const struct renumbering *r, uint32_t node)
 {
     for (unsigned i = 0; i < r->n; i++) {
         if (r->at[i].from == node) {
@@ -28,13 +28,40 @@ static uint32_t number_of(const struct renumbering *r, uint32_t node)
     return node;
 }
 
+static bool is_among(const uint32_t *nodes, unsigned n, uint32_t node)
+{
+    for (unsigned i = 0; i < n; i++) {
+        if (nodes[i] == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct renumbering thresholds_renumbering_of_restore(const uint32_t *old, unsigned n, uint32_t self)
+{
+    struct renumbering r = { .n = 1, .at = { { self, 1 } } };
+    uint32_t next = 2;
+
+    for (unsigned i = 0; i < n; i++) {
+        if (old[i] == self || (old[i] > 1 && old[i] <= n)) {
+            continue;
+        }
+        while (next != self && is_among(old, n, next)) {
+            next++;
+        }
+        r.at[r.n++] = (struct renumbered){ old[i], next++ };
+    }
+    return r;
+}
+
 /* Returns the new number of entry @k of @l, or 0 if it stays. */
 static uint32_t change_of(struct list l, unsigned k, const struct renumbering *r)
 {
-    const uint32_t to = number_of(r, l.at[k].node);
+    const uint32_t to = thresholds_new_number(r, l.at[k].node);
 
     for (unsigned i = 0; i < l.n; i++) {
-        if (l.at[i].node == to && number_of(r, to) == to) {
+        if (l.at[i].node == to && thresholds_new_number(r, to) == to) {
             return 0;
         }
     }

@@ -17,6 +17,14 @@ struct renumbering {
     } at[MEMBERS_MAX];
 };
 
+uint32_t thresholds_new_number(const struct renumbering *r, uint32_t node);
+
+/* Returns the numbers from 1 to @n that the members with the @old ones will have after a restore
+ * on @self, which becomes number 1. Each other keeps its number if that is among them, because a
+ * witness may have joined between servers. The rest fill the gaps in their order. */
+struct renumbering thresholds_renumbering_of_restore(
+    const uint32_t *old, unsigned n, uint32_t self);
+
 /* Returns whether @r changes a threshold of @s. An entry stays as it is if its list has another one
  * with the new number, which does not change. */
 bool thresholds_are_renumbered(const struct settings *s, const struct renumbering *r);

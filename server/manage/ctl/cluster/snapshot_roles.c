@@ -11,37 +11,23 @@
 
 /*
  * Keeps the main and the backup server through a restore. The restored node is number 1, whichever
- * it was, and those that join it get the next numbers. So the thresholds are renumbered: this node
- * is known by its address, and the others are expected to join in the order of their old numbers.
+ * it was, and those that join it get the next numbers. So the thresholds are renumbered, in a new
+ * version of the settings. Which node this was follows from its address.
  */
 
-/* Returns the old number of @node. A host with a new address counts as the first of the @old. */
-static uint32_t old_number(const struct offline_node *node, const struct lineage *old)
+/* A host with a new address counts as the first of the old members. */
+static struct renumbering renumbering_of(const struct offline_node *node, const struct store *s)
 {
-    for (unsigned i = 0; i < old->n_nodes; i++) {
-        if (strcmp(old->nodes[i].address, node->members[0].address) == 0) {
-            return old->nodes[i].node;
-        }
-    }
-    return old->nodes[0].node;
-}
+    uint32_t numbers[MEMBERS_MAX] = { 1 };
+    struct lineage old;
+    unsigned self = 0;
 
-/* A number stays if it will be given again, because a witness may have joined between servers. */
-static struct renumbering renumbering_of(const struct lineage *old, uint32_t self)
-{
-    struct renumbering r = { .n = 1, .at = { { self, 1 } } };
-    uint32_t next = 2;
-
-    for (const struct former_node *f = old->nodes; f < old->nodes + old->n_nodes; f++) {
-        if (f->node == self || (f->node > 1 && f->node <= old->n_nodes)) {
-            continue;
-        }
-        while (next != self && lineage_node(old, next) != NULL) {
-            next++;
-        }
-        r.at[r.n++] = (struct renumbered){ f->node, next++ };
+    recluster_plan(s, node->node, node->wall, &old);
+    for (unsigned i = 0; i < old.n_nodes; i++) {
+        numbers[i] = old.nodes[i].node;
+        self = strcmp(old.nodes[i].address, node->members[0].address) == 0 ? i : self;
     }
-    return r;
+    return thresholds_renumbering_of_restore(numbers, old.n_nodes, numbers[self]);
 }
 
 static int put(const struct offline_node *node, struct store *s, const char *text)
@@ -67,13 +53,9 @@ static int put(const struct offline_node *node, struct store *s, const char *tex
 int snapshot_roles_keep(const struct offline_node *node, struct store *s)
 {
     const struct settings *settings = network_map_settings(store_map(s));
-    struct lineage old;
+    const struct renumbering renumbering = renumbering_of(node, s);
 
-    recluster_plan(s, node->node, node->wall, &old);
-
-    const struct renumbering renumbering = renumbering_of(&old, old_number(node, &old));
-
-    if (old.n_nodes == 0 || !thresholds_are_renumbered(settings, &renumbering)) {
+    if (!thresholds_are_renumbered(settings, &renumbering)) {
         return 0;
     }
 
