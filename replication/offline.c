@@ -278,7 +278,8 @@ int offline_apply(const struct offline_node *node, struct store *s, struct comma
     int r = ERR_NOMEM;
 
     c.origin = node->node;
-    c.boot_id = c.sequence = 1;
+    c.boot_id = INT64_MAX; /* after each real start; the new cluster forgets it with the nodes */
+    c.sequence = 1;
     if (results != NULL && command_encode_new(&c, &command, &encoded.n) == 0) {
         encoded.at = command;
         data = malloc(batch_encoded_size(&batch));

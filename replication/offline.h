@@ -28,8 +28,8 @@ struct offline_node {
     int (*amend)(const struct offline_node *node, struct store *s);
 };
 
-/* Applies @c to @s as one more entry, proposed by @node. Returns 0, ERR_*, or OFFLINE_REFUSED if
- * the command has another outcome than DONE. */
+/* Applies @c to @s as the old cluster's last entry. Returns 0, ERR_*, or OFFLINE_REFUSED if the
+ * command has another outcome than DONE. */
 int offline_apply(const struct offline_node *node, struct store *s, struct command c);
 
 enum offline_outcome {

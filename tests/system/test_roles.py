@@ -5,7 +5,7 @@ import os
 import shutil
 
 from conftest import no_crash, usual_lab
-from lab import LAN
+from lab import LAN, wait_for
 from rawclient import RawClient
 
 SETTINGS = f"""\
@@ -28,6 +28,7 @@ def test_a_restore_on_the_backup_server_leaves_it_the_backup():
             os.mkdir(os.path.join(node.folder, "data"))
         backup.begin("snapshot", "restore", saved)
         backup.finish()
+        assert wait_for(backup.is_ready)
         main.begin("join", json.loads(backup.ctl("node", "invite", "--json"))["token"])
         main.finish()
         lab.wait_until_serving()
