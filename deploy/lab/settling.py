@@ -11,6 +11,7 @@ Older programs lack some of the status and of the tables. They have none of the 
 """
 import sqlite3
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable, Iterable, Iterator, Protocol
 
 from api import try_request
@@ -137,14 +138,15 @@ class _Settling:
         return time.monotonic() - self.progress_at >= STANDSTILL_S and self.n_looks >= STANDSTILL_LOOKS
 
     def marks(self) -> list:
-        """What must not change while the last entries are stored."""
+        """What stays the same if no event waits."""
         return [(status["node"], status["term"], node in self.events_of and status["counters"].get("events_relayed"))
                 for node, status in self.seen]
 
     def store_entries(self) -> bool:
         """A node answers when it has applied its entry, which follows all that it has proposed before."""
-        for node, status in self.seen:
-            code, _, text = try_request(node.socket, "DELETE", NO_BLOCK, ENTRY_S)
+        with ThreadPoolExecutor(len(self.seen)) as pool:
+            answers = list(pool.map(lambda seen: try_request(seen[0].socket, "DELETE", NO_BLOCK, ENTRY_S), self.seen))
+        for (_, status), (code, _, text) in zip(self.seen, answers):
             if code != 404:
                 self.reason = f"node {status['node']} stores no entry: {code} {text}"
                 return False
@@ -153,6 +155,12 @@ class _Settling:
     def have_written(self, index: int) -> bool:
         self.reason = f"a database lacks entry {index}"
         return all(node.sql("select applied_index from cluster")[0][0] >= index for node, _ in self.seen if node.is_running())
+
+    def is_unchanged(self, marks: list, work: list[str]) -> bool:
+        if not self.look():
+            return False
+        self.reason = self.reason or "events are being recorded, or the leader has changed"
+        return self.marks() == marks and set(self.work) <= set(work)
 
     def is_at_rest(self) -> bool:
         if not self.look():
@@ -163,10 +171,9 @@ class _Settling:
             return False
         marks, work, index = self.marks(), self.work, max(status["applied_index"] for _, status in self.seen)
         time.sleep(EVENT_S if self.events_of else 0)
-        if not self.store_entries() or not wait_for(lambda: self.have_written(index)) or not self.look():
+        if not self.store_entries() or not wait_for(lambda: self.have_written(index)):
             return False
-        self.reason = self.reason or "events are being recorded, or the leader has changed"
-        return self.marks() == marks and set(self.work) <= set(work)
+        return not self.events_of or self.is_unchanged(marks, work)
 
 
 def settle(nodes: Iterable[Member], events_of: Iterable[Member] | None = None,

@@ -291,7 +291,7 @@ class Site(UsualLab):
         self.serve_new_client()
         assert wait_for(lambda: self.has_leases(node) and files(node)[kind]), "the node lacks a lease, or such a file"
         with around():
-            node.kill()
+            node.kill(at_once=True)  # the damage may come with any state of the files
             path = rng.choice(files(node)[kind])
             kept = path.read_bytes()
             if how:

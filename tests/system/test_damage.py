@@ -159,7 +159,7 @@ def test_an_outgrown_database_stays_if_the_log_lacks_entries(sites, tmp_path, lo
     site = sites(1)
     node = site.nodes[1]
     for n_clients in (5, 1):  # a start closes a segment
-        node.kill()
+        node.kill(at_once=True)
         assert site.supervise(node) == "serves"
         for _ in range(n_clients):
             site.serve_new_client()

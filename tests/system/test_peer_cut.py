@@ -64,7 +64,7 @@ def test_the_address_has_one_holder_and_fails_over_while_the_witness_leads():
             switch_port(lab, first, "master", "lan")
             settles_on(lab, 1)
 
-            first.kill()
+            first.kill(at_once=True)  # across the cut, they cannot come to rest
             settles_on(lab, 2)
         no_crash(lab, killed=[1])
 

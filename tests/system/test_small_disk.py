@@ -69,7 +69,7 @@ def test_a_cluster_at_its_limit_is_recovered_and_its_nodes_rejoin(lab):
     visitors.until(lambda: history_of(survivor)[0] > 1)
     assert same_history(lab)
     history = history_of(survivor)
-    lab.kill(*others)
+    lab.kill(*others, at_once=True)  # the events of so many new clients take seconds
     assert wait_for(lambda: subprocess.run([LEASEHOLD, "recover", "--dry-run", "--socket", survivor.socket],
                                            capture_output=True).returncode == 0), survivor.ctl("recover", "--dry-run")
     survivor.ctl("recover", "--yes")
