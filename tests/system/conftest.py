@@ -9,6 +9,9 @@ There are two kinds of cluster:
   `leasehold pki`, and add nothing to the settings. Take them to change `node.yaml`, to run an older program, to cut the
   peers' network apart from the LAN, or for a LAN without IPv4.
 
+`lab.settle()` waits until the cluster has finished its own work. `start()` and `apply()` end with it, and `kill()` begins
+with it unless it is `at_once`.
+
 `node.wait_until(lambda status: status["majority"])` fails with the node's last status and the end of its log.
 `wait_for(condition)` returns `None` when its time is over. The "Captured log" of a failed test then shows the
 condition's variables, and what the functions that it called last returned. The output also has each node's last 40
