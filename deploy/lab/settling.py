@@ -48,6 +48,12 @@ def has_quorum(node: Member, n_running: int) -> bool:
     return bool(status.get("majority")) and 2 * n_running > sum(m["role"] == "voter" for m in status["members"])
 
 
+def is_cut_off(node: Member) -> bool:
+    """Whether @node hears no majority of the voters, or has ended. In an election it lacks quorum, but is not cut off."""
+    voters = [m for m in node.status().get("members", []) if m["role"] == "voter"]
+    return 2 * sum(m["fresh"] or m["self"] for m in voters) <= len(voters)
+
+
 def _rows(node: Member, query: str) -> list:
     try:
         return node.sql(query)
