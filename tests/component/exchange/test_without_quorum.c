@@ -195,6 +195,27 @@ TEST(a_record_sets_the_next_hop_unless_a_renewal_has_overtaken_it)
     }
 }
 
+TEST(a_record_keeps_the_port_although_the_majority_has_let_the_lease_expire)
+{
+    const struct bytes port = bytes_of_text("\1\4port");
+    struct client_message m = client_selecting(DIRECTOR, reserved, id1);
+
+    m.giaddr = lan_address(1, 254);
+    m.agent_info = port;
+    (void)client_send(&node, m);
+    one_node_commit(&node);
+    lose_quorum();
+    for (unsigned i = 0; i < 40 && machine_row(reserved)->state == LEASE_BOUND; i++) {
+        one_node_wait(&node, HOUR_MS / 2);
+        assert_int_equal(client_send(&node, client_renewing(DIRECTOR, reserved)), 1);
+        (void)tend(FIRST_VOUCHES);
+    }
+    assert_int_not_equal(machine_row(reserved)->state, LEASE_BOUND);
+    regain_quorum();
+    assert_int_equal(machine_row(reserved)->state, LEASE_BOUND);
+    assert_true(bytes_equal(machine_row(reserved)->agent_info, port));
+}
+
 /* ---- Closed holds */
 
 TEST(a_released_address_stays_held_until_all_have_vouched)
@@ -692,6 +713,7 @@ int main(void)
         CASE(a_record_sets_the_host_name_unless_a_renewal_has_overtaken_it),
         CASE(a_record_sets_the_name_in_ipv6_unless_a_renewal_has_overtaken_it),
         CASE(a_record_sets_the_next_hop_unless_a_renewal_has_overtaken_it),
+        CASE(a_record_keeps_the_port_although_the_majority_has_let_the_lease_expire),
         CASE(a_released_address_stays_held_until_all_have_vouched),
         CASE(its_own_client_gets_a_closed_hold_back),
         CASE(a_declined_address_waits_for_the_nodes_and_for_its_quarantine),

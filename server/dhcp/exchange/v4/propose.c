@@ -168,6 +168,7 @@ void exchange4_lend(struct exchanges *x, struct exchange4 *e)
     struct bind_command first;
     struct bind_texts texts;
     struct command c = { 0 };
+    struct lease row;
 
     make_bind(x, e, store_cluster_time(x->store), &texts, &c);
     /* A renewal bypasses the relay, and may omit what the client has said before. */
@@ -178,6 +179,12 @@ void exchange4_lend(struct exchanges *x, struct exchange4 *e)
         first.server_id = c.bind.server_id;
         c.bind = first;
         lender.tags.circuit = exchange4_circuit(x, e, first.relay, first.agent_info);
+    } else if (
+        e->request.kind == REQUEST_RENEWING && c.bind.agent_info.n == 0 &&
+        exchange4_find_lease(x, &e->request, &row)) {
+        /* A majority may let the row expire meanwhile, and then carries nothing over. */
+        c.bind.relay = row.relay;
+        c.bind.agent_info = row.agent_info;
     }
 
     const enum reason failure = exchange_lend(x, &e->head, &lender, &c);

@@ -56,8 +56,9 @@ struct nameserver {
     bool was_current; /* it had caught up when it last knew a leader */
     bool is_answering;
     bool has_quorum;
-    int64_t led_ms;     /* monotonic time at which it last knew of a leader, or started */
-    struct instant now; /* cluster time */
+    bool is_left_behind; /* it has no leader, but hears a node that has quorum */
+    int64_t led_ms;      /* monotonic time at which it last knew of a leader, or started */
+    struct instant now;  /* cluster time */
     struct answer_rows rows;
     struct denials denials;
 };
@@ -169,7 +170,8 @@ static void follow_replica(struct nameserver *a)
     if (is_led) {
         a->was_current = replica_is_caught_up(r);
     }
-    if (is_led || hears_quorum(r) || a->led_ms == 0) {
+    a->is_left_behind = !is_led && hears_quorum(r);
+    if (is_led || a->is_left_behind || a->led_ms == 0) {
         a->led_ms = monotonic_ms();
     }
     a->has_quorum = replica_has_majority(r);
@@ -192,6 +194,9 @@ static void look_up(struct nameserver *a, struct dns_query *query)
     if (a->is_answering && a->zones != NULL) {
         query->answer =
             answer_make(a->zones, &a->rows, &query->question, query->reply, query->reply_max);
+    }
+    if (a->is_left_behind && query->answer.code == DNS_NXDOMAIN) {
+        query->answer = (struct answer){ 0 }; /* a resolver that is denied asks no other node */
     }
 }
 
