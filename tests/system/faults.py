@@ -201,11 +201,16 @@ def _skew_file(node):
     return os.path.join(node.folder, "skew")
 
 
-def set_skew(node, ms):
+def set_skew(node, ms, at=0):
     """In place: the process has the file mapped."""
     fd = os.open(_skew_file(node), os.O_WRONLY | os.O_CREAT, 0o644)
-    os.pwrite(fd, struct.pack("q", ms), 0)
+    os.pwrite(fd, struct.pack("q", ms), at)
     os.close(fd)
+
+
+def set_behind(node, ms):
+    """Sets its wall clock back beside the skew, which may let time pass."""
+    set_skew(node, ms, at=8)
 
 
 _write_skew = set_skew  # scripts of the time of 0.1.0 know it by this name

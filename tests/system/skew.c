@@ -15,29 +15,30 @@
  * The file named by SKEW_FILE holds the milliseconds as an int64_t of this machine, and may change
  * at any time: the clock jumps. Other than with libfaketime the kernel's stamps of datagrams go
  * with the clock, as on a machine whose clock is wrong; monotonic clocks stay as they are.
- * With SKEW_SKIPS, CLOCK_BOOTTIME goes with it too, so that the time seems to have passed.
+ * With SKEW_SKIPS, CLOCK_BOOTTIME goes with it too, so that the time seems to have passed. A second
+ * int64_t may follow, which sets back only the wall clock.
  */
 static const volatile int64_t *skew_ms;
 static int skips;
 
-static const int64_t no_skew;
+static const int64_t no_skew[2];
 
 __attribute__((constructor)) static void map_file(void)
 {
     const char *path = getenv("SKEW_FILE");
     int fd = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-    void *at = fd < 0 ? MAP_FAILED : mmap(NULL, sizeof *skew_ms, PROT_READ, MAP_SHARED, fd, 0);
+    void *at = fd < 0 ? MAP_FAILED : mmap(NULL, sizeof no_skew, PROT_READ, MAP_SHARED, fd, 0);
 
     if (fd >= 0) {
         (void)close(fd);
     }
-    skew_ms = at == MAP_FAILED ? &no_skew : at;
+    skew_ms = at == MAP_FAILED ? no_skew : at;
     skips = getenv("SKEW_SKIPS") != NULL;
 }
 
-static void add(time_t *seconds, long *part, long per_second)
+static void add(time_t *seconds, long *part, long per_second, int is_wall)
 {
-    int64_t ms = skew_ms == NULL ? 0 : *skew_ms;
+    int64_t ms = skew_ms == NULL ? 0 : skew_ms[0] - (is_wall ? skew_ms[1] : 0);
 
     *seconds += ms / 1000;
     *part += ms % 1000 * (per_second / 1000);
@@ -61,7 +62,7 @@ int clock_gettime(clockid_t id, struct timespec *ts)
     r = next(id, ts);
     if (r == 0 &&
         (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || (skips && id == CLOCK_BOOTTIME))) {
-        add(&ts->tv_sec, &ts->tv_nsec, 1000000000);
+        add(&ts->tv_sec, &ts->tv_nsec, 1000000000, id != CLOCK_BOOTTIME);
     }
     return r;
 }
@@ -104,7 +105,7 @@ int recvmmsg(int fd, struct mmsghdr *v, unsigned n, int flags, struct timespec *
             if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SCM_TIMESTAMPNS) {
                 struct timespec *ts = (struct timespec *)(void *)CMSG_DATA(c);
 
-                add(&ts->tv_sec, &ts->tv_nsec, 1000000000);
+                add(&ts->tv_sec, &ts->tv_nsec, 1000000000, 1);
             }
         }
     }

@@ -1,0 +1,257 @@
+"""Lets the hosts of a site act, and holds what they get against FAILOVER.md.
+
+What the nodes owe follows from the site alone: which of them run, and which reach each other. It never follows from what
+a node says of itself. A host that is owed an answer waits for it patiently, so a busy machine makes no fault.
+"""
+import collections
+import concurrent.futures
+import re
+import threading
+
+import asker
+from lab import PATIENCE_S, wait_for
+from site_hosts import BRIEF_S, REFUSED, key_of
+from site_labs import LEASE_S, PHONE_SERVER, ZONE
+
+FULL, PAIR_ALONE, LIMITED, NONE = "full service", "one of a pair serves alone", "service for a limited time", "no service"
+HOPE_S = {"renews": 1.5, "rebinds": 4.0, "reboots": 4.0, "asks anew": 4.0}  # a node without quorum waits two seconds
+UNANSWERED = {"renews": "a renewal waits until T2", "rebinds": "a running lease runs out",
+              "reboots": "a host gets no address", "asks anew": "a host gets no address"}
+SPARES = 3  # of the five that the set-up sets aside; hosts with fixed addresses may be among them
+HEADROOM_END_S = 77 * 60  # "49 to 79 minutes" after an outage begins, so this long after the last renewal with quorum
+
+# Where the product cannot keep a line. Each counts only if FAILOVER.md has the sentence.
+LENDER_FAILS = "Its new clients may have to change their address"
+LONG_CUT = "Some DNS names may be missing"
+
+
+class Judge:
+    def __init__(self, site):
+        self.site, self.hosts, self.fixed = site, [], {}  # hosts with fixed addresses: by address, the MAC address
+        self.story, self.faults, self.counts = [], {}, collections.Counter()
+        self.began, self.lock = site.now(), threading.Lock()
+        self.signed_on = set()  # the servers that have had quorum since their start
+        self.stored_at = {}     # by host: when the cluster has last stored its lease for certain
+        self.lenders = {}       # by host: the servers without quorum of which one may have given its address
+        self.stranded = set()   # the hosts of which such a server has failed
+        self.n_lent = collections.Counter()  # by pool, since quorum was lost
+        self.waits_since = {}   # by host: since when it lacks its reserved address
+
+    def note(self, text):
+        self.story.append(f"{(self.site.now() - self.began) / 60:6.1f} min  {text}")
+
+    def fault(self, kind, text):
+        self.note(f"FAULT, {kind}: {text}")
+        self.faults.setdefault(kind, text)
+
+    # -- what the manual promises
+
+    def without_quorum(self):
+        """The servers that clients reach, and that may answer without quorum."""
+        site = self.site
+        return [node for node in site.within_reach()
+                if not site.is_in_touch(node) and (len(site.nodes) == 2 or node in self.signed_on)]
+
+    def service(self):
+        if any(map(self.site.should_have_quorum, self.site.within_reach())):
+            return FULL
+        return NONE if not self.without_quorum() else PAIR_ALONE if len(self.site.nodes) == 2 else LIMITED
+
+    def follow_site(self):
+        """Call after each change of the site."""
+        site = self.site
+        self.signed_on = {node for node in site.servers()
+                          if site.should_have_quorum(node) or node in self.signed_on and node.is_running()}
+        self.stranded |= {host for host, nodes in self.lenders.items() if not set(nodes) <= set(site.within_reach())}
+
+    def pool_of(self, host):
+        return host.segment.name, host.family, host.name.startswith("phone")
+
+    def may_get_new(self, host, service):
+        """Whether the manual promises an address to @host, which has none."""
+        is_known = host.reserved and host not in self.waits_since
+        if service == FULL or is_known:
+            return True
+        return not getattr(host, "is_router", False) and (service == PAIR_ALONE or self.n_lent[self.pool_of(host)] <= SPARES)
+
+    def answers_unicast(self, host):
+        """Whether a renewal has to reach a server that knows the lease."""
+        site = self.site
+        if host.family == 6:
+            return site.has_relay
+        if host in self.lenders:
+            return False
+        return "virtual IP" in site.features or any(
+            node.address == host.lease.server and site.is_in_touch(node) for node in site.within_reach())
+
+    def is_owed_answer(self, host, state):
+        service = self.service()
+        if service == NONE or host in self.stranded and state != "asks anew":
+            return False
+        if not (self.answers_unicast(host) if state == "renews" else self.site.has_relay):
+            return False
+        if state == "asks anew":
+            return self.may_get_new(host, service)
+        ends_at = self.stored_at.get(host, 0) + HEADROOM_END_S
+        return service != LIMITED or host in self.lenders and state != "renews" or host.expires_at < ends_at
+
+    # -- what the hosts get
+
+    def check_address(self, host, lease):
+        users = [other for other in self.hosts if other is not host and other.address == lease.address]
+        if users or lease.address in self.fixed:
+            self.fault("an address has two hosts" if users else "a host gets a fixed address",
+                       f"{host} got {lease.address}, which {users or 'a host with a fixed address'} has")
+        is_phone = host.name.startswith("phone")
+        in_phones = host.family == 4 and int(lease.address.rpartition(".")[2]) >= 200
+        if in_phones and not is_phone or is_phone != (lease.options.get(42) == bytes(map(int, PHONE_SERVER.split(".")))):
+            self.fault("a class is not kept", f"{host} got {lease}")
+
+    def take(self, host, lease, state):
+        service, lone = self.service(), self.without_quorum()
+        is_waiting = host.reserved not in (None, lease.address)
+        self.check_address(host, lease)
+        if service in (FULL, PAIR_ALONE) and lease.seconds < LEASE_S / 4 and not is_waiting:
+            self.fault("a lease shrinks", f"{host} {state} and gets {lease.seconds} s, during {service}")
+        if lease.address != host.address:
+            self.note(f"{host} gets {lease.address} for {lease.seconds} s")
+            self.stranded.discard(host)
+            self.lenders.pop(host, None)
+        if lone and state == "asks anew" and lease.address != host.reserved:
+            self.lenders[host] = lone
+        host.take(lease, self.site.now())
+        if service == FULL and not lone:
+            self.stored_at[host] = host.since
+            self.stranded.discard(host)
+            self.lenders.pop(host, None)
+        if is_waiting:
+            self.waits_since.setdefault(host, self.site.now())
+        else:
+            self.waits_since.pop(host, None)
+
+    def refuse(self, host, state):
+        self.note(f"{host} {state}, and gets a NAK")
+        is_excused = host in self.waits_since or host in self.stranded and self.site.manual.says(LENDER_FAILS)
+        if not is_excused:
+            self.fault("a running lease gets a NAK", f"{host} {state}, during {self.service()}")
+        self.lose(host)
+
+    def lose(self, host):
+        host.drop()
+        self.stranded.discard(host)
+        self.lenders.pop(host, None)
+
+    def miss(self, host, state, was_owed):
+        self.note(f"{host} {state}, and gets no answer")
+        if was_owed:
+            self.fault(UNANSWERED[state], f"{host} {state}, during {self.service()}")
+        host.is_booting = False  # it goes on with the lease that it remembers
+        host.answer_probes(True)
+
+    def act(self, host, state=None):
+        """Lets @host send what is due, or the message of @state, and what follows from a NAK."""
+        state = state or host.state(self.site.now())
+        with self.lock:
+            self.n_lent[self.pool_of(host)] += state == "asks anew" and self.service() == LIMITED and not host.reserved
+            is_owed = self.is_owed_answer(host, state)
+        host.tried_at = self.site.now()
+        is_patient = is_owed and UNANSWERED[state] not in self.faults  # a story that has failed need not be slow too
+        got = host.attempt(state, PATIENCE_S if is_patient else 0.2 if self.service() == NONE else HOPE_S[state])
+        with self.lock:
+            self.counts[f"{state}, {'owed an' if is_owed else 'not owed an'} answer"] += 1
+            if got == REFUSED:
+                self.refuse(host, state)
+            elif got:
+                self.take(host, got, state)
+            else:
+                self.miss(host, state, is_owed)
+        if got == REFUSED:
+            self.act(host)
+        elif got and host in self.waits_since:
+            self.check_told(host)
+
+    def all_act(self, hosts, state=None):
+        with concurrent.futures.ThreadPoolExecutor(max(len(hosts), 1)) as pool:
+            list(pool.map(lambda host: self.act(host, state), hosts))
+
+    def expire(self):
+        for host in self.hosts:
+            if host.lease and self.site.now() >= host.expires_at - 1:
+                self.note(f"the lease of {host} has run out")
+                if host in self.stranded and host.is_on and host.lease.seconds > BRIEF_S and \
+                        self.service() != NONE and not self.site.manual.says(LENDER_FAILS):
+                    self.fault("a running lease runs out", f"{host}, whose server has failed, during {self.service()}")
+                self.lose(host)
+
+    def step(self):
+        self.expire()
+        self.all_act([host for host in self.hosts if host.is_on and host.state(self.site.now())])
+
+    def live(self, seconds):
+        """Lets so much time pass, in as few skips as the hosts' timers allow."""
+        end = self.site.now() + seconds
+        self.step()
+        while (now := self.site.now()) < end:
+            self.site.skip(max(min(end, *(host.must_act_at() for host in self.hosts)) - now, 1))
+            self.step()
+
+    # -- what the owner is told
+
+    def check_told(self, host):
+        def is_told():
+            return any(re.search(f"does not have its reserved .*{re.escape(host.reserved)}: ",
+                                 node.ctl("who", host.mac.hex(":"), check=False)) for node in self.site.within_reach())
+        kind = "a reserved host lacks its address, and nobody says why"
+        if kind not in self.faults and not wait_for(is_told):
+            self.fault(kind, f"{host} instead of {host.reserved}")
+
+    def leased(self):
+        return [host for host in self.hosts if host.lease and host not in self.stranded]
+
+    def has_stored_lease(self, host):
+        return host.lease and host.is_on and host.began <= self.stored_at.get(host, 0)
+
+    def check_sql(self):
+        def missing(node):
+            rows = {*node.sql("select address, hw_address from active_leases"),
+                    *node.sql("select lower(address_hex), replace(duid, ':', '') from active_leases6")}
+            return [host for host in self.leased() if ((host.address, host.mac.hex(":")) if host.family == 4 else
+                                                       (key_of(host.address), host.client.duid.hex())) not in rows]
+        for node in self.site.nodes.values():
+            if not wait_for(lambda: not missing(node)):
+                self.fault("SQL differs from the wire", f"node {node.number} lacks {missing(node)}")
+                return
+
+    def may_miss_names(self, node):
+        """Whether a cut may keep renewals from @node. With a virtual IP, those with quorum get all."""
+        site = self.site
+        gets_all = site.should_have_quorum(node) and "virtual IP" in site.features
+        return site.cuts and not gets_all and site.manual.says(LONG_CUT)
+
+    def check_names(self, hosts):
+        def wrong(node):
+            """A node that is behind may leave a query to those with quorum, but must not deny a name."""
+            may_pass = self.service() == FULL and not self.site.is_in_touch(node)
+            passing = (asker.SERVFAIL, asker.NXDOMAIN) if self.may_miss_names(node) else (asker.SERVFAIL,) * may_pass
+            with concurrent.futures.ThreadPoolExecutor(len(hosts)) as pool:
+                replies = pool.map(lambda host: asker.ask(self.site.desk, node.address, f"{host.name}.{ZONE}", seconds=2), hosts)
+            return {host: reply for host, reply in zip(hosts, replies)
+                    if (reply.values != [host.address] and reply.code not in passing if reply else not may_pass)}
+        hosts = [host for host in hosts if host.family == 4 and host.lease and host not in self.waits_since]
+        for node in self.site.within_reach() if hosts and "names" in self.site.features else ():
+            if not wait_for(lambda: not wrong(node), interval=1):  # a node limits the rate of queries
+                names = [node.sql(f"select * from names where name like '{host.name}%'") for host in wrong(node)]
+                self.fault("a name is wrong", f"node {node.number} answers {wrong(node)}, and has {names}")
+                return
+
+    def check_reserved(self):
+        for host in self.waits_since:
+            if host.is_on:
+                self.fault("a reserved host does not get its address back", f"{host} instead of {host.reserved}")
+
+    def check_roles(self, newcomers):
+        """@newcomers have just got their first leases from a whole cluster."""
+        nodes = dict(self.site.nodes[1].sql("select address, node from active_leases"))
+        of_backup = [host for host in newcomers if nodes.get(host.address) != 1]
+        if "backup" in self.site.features and of_backup:
+            self.fault("the backup answers beside the main server", f"it has served {of_backup}")

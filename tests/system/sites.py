@@ -1,0 +1,342 @@
+#!/usr/bin/python3 -B
+"""A whole site lives through failures and repairs, and its hosts get what FAILOVER.md promises.
+
+A seed chooses the site's features and its story. Each failure lasts from minutes to hours, which the nodes skip. Meanwhile
+hosts renew, reboot, come for the first time, and are installed anew. No address has two hosts. No running lease gets a
+NAK, shrinks to nothing or runs out, except where the manual says so. A reserved host has its address, or `who` says why
+not. After each repair, SQL and the DNS names agree with the wire, and the backup is still the backup.
+"""
+import argparse
+import collections
+import concurrent.futures
+import contextlib
+import itertools
+import os
+import random
+import signal
+import subprocess
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from conftest import ROOT, no_crash  # noqa: E402
+import chance  # noqa: E402
+import faults  # noqa: E402
+from dhcp6 import duid_uuid  # noqa: E402
+from lab import wait_for  # noqa: E402
+from rawclient import new_mac  # noqa: E402
+from relayed import sub_options  # noqa: E402
+from site_hosts import Host4, Host6  # noqa: E402
+from site_judge import FULL, NONE, Judge  # noqa: E402
+from site_labs import SITES, built  # noqa: E402
+
+MINUTE_S = 60
+FEATURES = ("backup", "virtual IP", "classes", "IPv6", "names", "fixed addresses", "later network")
+CHOICES = {"routers": ("own gateways", "time server"), "campus": ("witness", "relay to the virtual IP", "time server")}
+FAILURES = {"routers": ("kill", "power cut", "cut off", "blocked port", "both in turn", "power cut of the site"),
+            "campus": ("kill", "power cut", "cut off", "one line cut", "blocked port", "two down", "long outage",
+                       "two down with the relay", "power cut of the site")}
+PARTNER_WAIT_S = 45
+
+
+def features_of(kind, draw):
+    chosen = {name for name in FEATURES if draw.random() < 0.75} | {name for name in CHOICES[kind] if draw.random() < 0.4}
+    return chosen - {"relay to the virtual IP"} if "virtual IP" not in chosen else chosen
+
+
+class Story:
+    def __init__(self, site, draw):
+        self.site, self.draw, self.judge = site, draw, Judge(site)
+        self.networks, self.numbers = [], itertools.count(1)
+
+    # -- the hosts
+
+    def add(self, kind, network, name, **how):
+        host = kind(self.site.segments[network], f"{name}-{next(self.numbers)}", **how)
+        self.judge.hosts.append(host)
+        return host
+
+    def reserve(self, host, *words):
+        where = ("--address",) if host.family == 4 else ("--network", host.segment.name, "--prefix" if host.is_router else "--address6")
+        self.site.nodes[1].ctl("reservation", "add", *where, host.reserved, *words, "--edit-settings")
+
+    def add_reserved(self, network):
+        addresses = (f"{self.site.segments[network].prefix}.{last}" for last in itertools.count(10))
+
+        def add(name, **how):
+            return self.add(Host4, network, name, reserved=next(addresses), **how)
+        host = add("pc", client_id=b"\0windows" + new_mac())
+        self.reserve(host, "--hw-address", host.mac.hex(":"), "--hostname", host.name)
+        host = add("laptop")
+        self.reserve(host, "--hw-address", new_mac().hex(":"), "--hw-address", host.mac.hex(":"))
+        client_id, duid = b"\2" + new_mac(), duid_uuid()
+        self.reserve(add("printer", client_id=client_id), "--client-id", client_id.hex())
+        self.reserve(add("server", client_id=b"\xff\0\0\0\1" + duid), "--duid", duid.hex())
+        if network != "lan":
+            for code, flag in (1, "--circuit-id"), (2, "--remote-id"):
+                port = {"extra" if self.site.relays_renewals else "port": [(82, sub_options((code, network.encode())))]}
+                self.reserve(add("camera", **port), flag, network)
+
+    def add_ipv6(self, network):
+        segment = self.site.segments[network]
+        self.add(Host6, network, "host")
+        self.add(Host6, network, "router", is_router=True)
+        host = self.add(Host6, network, "pc", reserved=f"{segment.prefix6}:10")
+        self.reserve(host, *(("--hw-address", host.mac.hex(":")) if network == "lan" else ("--duid", host.client.duid.hex())))
+        router = self.add(Host6, network, "router", reserved=f"2001:db8:f0{len(self.networks)}0::/56", is_router=True)
+        self.reserve(router, "--duid", router.client.duid.hex())
+
+    def populate(self, network):
+        segment, features = self.site.segments[network], self.site.features
+        self.networks.append(network)
+        if "fixed addresses" in features:
+            fixed = {f"{segment.prefix}.{last}": new_mac() for last in range(103, 200, 7)}
+            segment.macs.update(fixed)
+            self.judge.fixed.update(fixed)
+        self.add(Host4, network, "desk")
+        self.add(Host4, network, "desk", client_id=b"\1" + new_mac())
+        if "classes" in features:
+            self.add(Host4, network, "phone", extra=[(60, b"phone")])
+        self.add_reserved(network)
+        if "IPv6" in features:
+            self.add_ipv6(network)
+
+    def welcome(self, n_each):
+        """New hosts come into each network, and ask at once."""
+        kinds = [Host4] * n_each + [Host6] * ("IPv6" in self.site.features)
+        guests = [self.add(kind, network, "guest") for network in self.networks for kind in kinds]
+        self.judge.all_act(guests)
+        return guests
+
+    def send_guests_home(self):
+        """They keep their leases, which nobody else may get."""
+        for host in self.judge.hosts:
+            if host.name.startswith("guest") and host.is_on:
+                host.switch(False)
+
+    def stir(self):
+        """What hosts do besides renewing."""
+        judge = self.judge
+        running = [host for host in judge.hosts if host.is_on and host.lease]
+        for host in self.draw.sample(running, min(3, len(running))):
+            judge.note(f"{host} restarts")
+            if self.draw.random() < 0.5:
+                judge.lose(host)
+            host.switch(True)
+        pcs = [host for host in running if host.name.startswith("pc") and (host.family == 4 or host.segment.name == "lan")]
+        for host in self.draw.sample(pcs, min(self.draw.randint(0, 2), len(pcs))):
+            judge.note(f"{host} is installed anew")
+            judge.lose(host)
+            host.reinstall()
+            judge.waits_since.setdefault(host, self.site.now())
+        judge.step()
+
+    # -- the failures
+
+    def does(self, text, change, *arguments):
+        self.judge.note(f"== {text}")
+        change(*arguments)
+        self.judge.follow_site()
+
+    def lasts(self, *minutes):
+        """Hosts ask at the very moment of the failure, and then for one of these times."""
+        judge, seconds = self.judge, self.draw.choice(minutes) * MINUTE_S
+        self.welcome(1)
+        if judge.service() == FULL or len(self.site.nodes) == 2:
+            self.site.settle(events=False)
+        judge.live(seconds / 2)
+        self.stir()
+        judge.live(seconds / 2)
+        if judge.service() != NONE:
+            judge.check_names([host for host in judge.hosts if judge.has_stored_lease(host)])
+
+    def fail_one(self, kind):
+        site, node = self.site, self.draw.choice(self.site.servers() + self.site.servers()[:1] + list(self.site.nodes.values()))
+        others, name = [other for other in site.nodes.values() if other is not node], f"node {node.number}"
+        if kind == "kill":
+            self.does(f"{name} is killed", node.kill, True)
+        elif kind == "power cut":
+            self.does(f"{name} loses power", site.power, node, False)
+        elif kind == "blocked port":
+            self.does(f"the port of {name} is blocked", site.block, node, True)
+        else:
+            for other in others if kind == "cut off" else [self.draw.choice(others)]:
+                self.does(f"{name} is cut from node {other.number}", site.cut, node, other, True)
+        self.lasts(10, 100, 150)
+
+    def fail_two(self, kind):
+        site, last = self.site, self.draw.choice(self.site.servers())
+        for node in site.nodes.values():
+            if node is not last:
+                self.does(f"node {node.number} loses power", site.power, node, False)
+        if kind == "two down with the relay":
+            self.does("the relay loses power", site.power_relay, False)
+        self.lasts(*((100, 130) if kind == "long outage" else (10, 45)))
+
+    def fail_in_turn(self):
+        site, (first, second) = self.site, self.draw.sample(list(self.site.nodes.values()), 2)
+        self.does(f"node {first.number} loses power", site.power, first, False)
+        self.lasts(10, 45)
+        self.does(f"node {second.number} loses power", site.power, second, False)
+        self.boot(self.draw.choice((first, second)))
+        self.lasts(10, 80)
+
+    def boot(self, node):
+        site = self.site
+        if "time server" not in site.features and self.draw.random() < 0.5:
+            days = self.draw.choice((1, 400))
+            self.does(f"the clock of node {node.number} is {days} days behind", faults.set_behind, node, days * 86400000)
+        self.does(f"node {node.number} boots", site.power, node, True)
+        assert wait_for(node.status), f"node {node.number} does not start"
+        site.settle(events=False)
+        if not site.should_have_quorum(node):
+            site.skip(PARTNER_WAIT_S)
+
+    def fail_site(self):
+        site, judge = self.site, self.judge
+        for node in site.nodes.values():
+            self.does(f"node {node.number} loses power", site.power, node, False)
+        dark = [host for host in judge.hosts if host.is_on and self.draw.random() < 0.7]  # the others have batteries
+        for host in dark:
+            host.switch(False)
+        judge.live(self.draw.choice((2, 20, 130)) * MINUTE_S)
+        *early, last = self.draw.sample(list(site.nodes.values()), len(site.nodes))
+        for node in early:
+            self.boot(node)
+        for host in dark:
+            host.switch(True)
+        if self.draw.random() < 0.6:
+            self.lasts(5, 45)
+        self.boot(last)
+
+    def fail(self, kind):
+        self.judge.note(f"==== {kind}")
+        self.site.settle()
+        if kind == "power cut of the site":
+            self.fail_site()
+        elif kind == "both in turn":
+            self.fail_in_turn()
+        elif kind in ("two down", "long outage", "two down with the relay"):
+            self.fail_two(kind)
+        else:
+            self.fail_one(kind)
+
+    def mend_all(self):
+        site = self.site
+        for one, other in list(site.cuts):
+            site.cut(one, other, False)
+        for node in list(site.blocked):
+            site.block(node, False)
+        if not site.has_relay:
+            site.power_relay(True)
+        for node in site.nodes.values():
+            site.power(node, True)
+        site.wait_until_serving()
+        site.settle()
+
+    def repair(self):
+        judge = self.judge
+        self.does("all is repaired", self.mend_all)
+        judge.n_lent.clear()
+        judge.expire()
+        judge.check_sql()
+        for node in self.site.nodes.values():
+            faults.set_behind(node, 0)
+        judge.step()
+        judge.all_act([host for host in judge.hosts if host.is_on and host.lease], "renews")
+        judge.live(5 * MINUTE_S)
+        self.check_whole()
+
+    def check_whole(self):
+        judge = self.judge
+        self.site.wait_until_serving()  # after a skip, that takes longer than coming to rest
+        self.welcome(1)  # a skip may have made a node seem to miss a relay's last message, until it hears the next
+        self.site.settle()
+        newcomers = [guest for guest in self.welcome(2) if guest.family == 4]
+        self.site.settle(events=False)
+        judge.check_roles(newcomers)
+        judge.check_reserved()
+        judge.check_sql()
+        judge.check_names([host for host in judge.leased() if host.is_on])
+        self.send_guests_home()
+
+    def tell(self, failures):
+        site, judge = self.site, self.judge
+        judge.follow_site()
+        for network in site.client_networks:
+            self.populate(network)
+        judge.live(self.draw.choice((1, 20, 45)) * MINUTE_S)
+        later = self.draw.randrange(len(failures)) if "later network" in site.features else None
+        for number, kind in enumerate(failures):
+            if number == later:
+                self.does("a network is added", site.add_later_network)
+                self.populate("later")
+                judge.step()
+                self.check_whole()
+            self.fail(kind)
+            judge.counts[kind] += 1
+            self.repair()
+            judge.live(self.draw.choice((0, 20, 65)) * MINUTE_S)
+        no_crash(site)
+
+
+Result = collections.namedtuple("Result", "features faults counts story logs")
+
+
+def run(leasehold, kind, seed, failures=3, features=None, docs=os.path.join(ROOT, "docs")):
+    """@failures is their number, or their list. The result's `faults` has the first of each kind."""
+    draw = random.Random(f"{kind} {seed}")
+    chance.chance.seed(f"{kind} {seed} hosts")
+    features = features_of(kind, draw) if features is None else set(features)
+    with built(kind, leasehold, features, docs) as site:
+        story = Story(site, draw)
+        try:
+            story.tell(draw.sample(FAILURES[kind], failures) if isinstance(failures, int) else failures)
+        except (AssertionError, RuntimeError, subprocess.SubprocessError) as error:
+            story.judge.fault("the story cannot go on", f"{type(error).__name__}: {error}")
+        finally:
+            for host in story.judge.hosts:
+                host.close()
+        judge = story.judge
+        return Result(sorted(features), judge.faults, judge.counts, judge.story,
+                      {f"node{number}.log": node.log_text() for number, node in site.nodes.items()})
+
+
+def keep(folder, result):
+    os.makedirs(folder, exist_ok=True)
+    for name, text in {"story": "\n".join(result.story) + "\n", **result.logs}.items():
+        with open(os.path.join(folder, name), "w") as f:
+            f.write(text)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--leasehold", required=True, metavar="PROGRAM", help="another program, such as that of a release")
+    parser.add_argument("--docs", default=os.path.join(ROOT, "docs"), metavar="FOLDER", help="the manual of that program")
+    parser.add_argument("--site", choices=SITES, help="only this one")
+    parser.add_argument("--seed", type=int, default=int(chance.SEED), help="the first seed; by default a new one")
+    parser.add_argument("--seeds", type=int, default=20, help="for each site")
+    parser.add_argument("--failures", type=int, default=3, choices=range(1, 7), help="in each story")
+    parser.add_argument("--jobs", type=int, default=2 * os.cpu_count())
+    options = parser.parse_args()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that each lab is removed
+    runs = list(itertools.product(range(options.seed, options.seed + options.seeds), [options.site] if options.site else SITES))
+    total, found, n_failed = collections.Counter(), collections.Counter(), 0
+    pool = concurrent.futures.ProcessPoolExecutor(options.jobs)
+    with contextlib.ExitStack() as stack:
+        stack.callback(pool.shutdown, cancel_futures=True)
+        results = [pool.submit(run, options.leasehold, kind, seed, options.failures, docs=options.docs) for seed, kind in runs]
+        for (seed, kind), future in zip(runs, results):
+            result, folder = future.result(), os.path.join(ROOT, "build", "sites", f"{kind}-{seed}")
+            total, n_failed = total + result.counts, n_failed + bool(result.faults)
+            found.update(result.faults.keys())
+            print(f"{kind}, seed {seed}: {'FAILED' if result.faults else 'clean'} ({', '.join(result.features)})", flush=True)
+            if result.faults:
+                keep(folder, result)
+                print(*(f"    {what}: {text[:400]}" for what, text in result.faults.items()), f"    see {folder}", sep="\n")
+    print(*(f"{count:6} {what}" for what, count in sorted(total.items())), sep="\n")
+    print(*(f"{count:6} stories in which {what}" for what, count in found.items()), f"{n_failed} of {len(runs)} failed", sep="\n")
+    sys.exit(n_failed > 0)
+
+
+if __name__ == "__main__":
+    main()
