@@ -20,6 +20,11 @@ BRIEF_S = 180  # a host sleeps through a lease that is no longer than this, or t
 REPEAT_S = 1.0
 
 
+def arp_request(mac, sender, target):
+    head = b"\xff" * 6 + mac + b"\x08\x06\0\1\x08\0\6\4\0\1"
+    return head + mac + socket.inet_aton(sender) + bytes(6) + socket.inet_aton(target)
+
+
 class Segment:
     """The clients' side of one network. It answers ARP, pings and neighbour discovery for the hosts that are on."""
 
@@ -28,6 +33,7 @@ class Segment:
         self.gateway = f"{prefix}.254"
         self.cable = Cable(lab, lab.add_client(name, None, name))
         self.macs = {}  # by IPv4 address
+        self.gateway_mac = None  # from its last ARP message
         self.is_over = False
         self.thread = threading.Thread(target=self._listen, daemon=True)
         self.thread.start()
@@ -40,19 +46,24 @@ class Segment:
     def _listen(self):
         with self.lab.lan_socket(self.cable.namespace) as link:
             link.settimeout(0.2)
+            link.send(arp_request(new_mac(), "0.0.0.0", self.gateway))
             while not self.is_over:
                 with contextlib.suppress(TimeoutError):
                     if answer := self._answer(link.recv(2048)):
                         link.send(answer)
 
     def _answer(self, frame):
+        if frame[12:14] + frame[28:32] == b"\x08\x06" + socket.inet_aton(self.gateway):
+            self.gateway_mac = frame[22:28]
         if frame[12:14] + frame[20:22] == b"\x08\x06\0\1" and (mac := self.macs.get(socket.inet_ntoa(frame[38:42]))):
             return frame[22:28] + mac + frame[12:20] + b"\0\2" + mac + frame[38:42] + frame[22:32]
         is_ping = frame[12:15] == b"\x08\0\x45" and frame[23] == 1 and frame[34] == 8
         if is_ping and (mac := self.macs.get(socket.inet_ntoa(frame[30:34]))):
             echo = frame[38:14 + int.from_bytes(frame[16:18], "big")]
             head = frame[14:26] + frame[30:34] + frame[26:30]  # the addresses change places, so its checksum stays
-            return frame[6:12] + mac + frame[12:14] + head + struct.pack("!2xH", checksum(echo)) + echo
+            is_on_link = socket.inet_ntoa(frame[26:30]).startswith(f"{self.prefix}.")
+            next_hop = frame[6:12] if is_on_link else self.gateway_mac  # which need not be the router that has brought it
+            return next_hop + mac + frame[12:14] + head + struct.pack("!2xH", checksum(echo)) + echo
         return None
 
 
@@ -165,8 +176,7 @@ class Host4(Host):
 
     def _mac_of(self, address):
         link, asked, end = self.client.socket, socket.inet_aton(address), time.monotonic() + REPEAT_S / 2
-        link.send(b"\xff" * 6 + self.mac + b"\x08\x06\0\1\x08\0\6\4\0\1" + self.mac + socket.inet_aton(self.address)
-                  + bytes(6) + asked)
+        link.send(arp_request(self.mac, self.address, address))
         with contextlib.suppress(TimeoutError):
             while (left := end - time.monotonic()) > 0:
                 link.settimeout(left)

@@ -89,7 +89,7 @@ class Story:
         segment, features = self.site.segments[network], self.site.features
         self.networks.append(network)
         if "fixed addresses" in features:
-            fixed = {f"{segment.prefix}.{last}": new_mac() for last in range(103, 200, 7)}
+            fixed = {f"{segment.prefix}.{last}": new_mac() for last in range(102, 200, 5)}
             segment.macs.update(fixed)
             self.judge.fixed.update(fixed)
         self.add(Host4, network, "desk")
@@ -140,7 +140,7 @@ class Story:
     def lasts(self, *minutes):
         """Hosts ask at the very moment of the failure, and then for one of these times."""
         judge, seconds = self.judge, self.draw.choice(minutes) * MINUTE_S
-        self.welcome(1)
+        self.welcome(1 if len(self.site.nodes) > 2 else 4)  # only a pair has many spare addresses
         if judge.service() == FULL or len(self.site.nodes) == 2:
             self.site.settle(events=False)
         judge.live(seconds / 2)
