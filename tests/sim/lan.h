@@ -50,7 +50,7 @@ bool lan_answers(struct world *w, unsigned node, struct ip4 address, struct hard
 bool lan_is_squatted(const struct lan *l, struct ip4 address);
 
 /* Notes each lease of the recovered cluster @s for which another host than its client answers the
- * @survivor. While leases are in doubt, that host prevails. */
+ * @survivor, or will once its link is up. While leases are in doubt, that host prevails. */
 void lan_note_disputes(struct world *w, unsigned survivor, const struct store *s);
 bool lan_is_disputed(const struct lan *l, struct ip4 address);
 
