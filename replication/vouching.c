@@ -237,12 +237,22 @@ unsigned replica_unvouched(const struct replica *r, struct replica_unvouched nod
 
 /* ---- The leader's work */
 
+/* A leader that was paused may wake with its term, although the others have been without quorum. */
+static struct instant last_unled(const struct replica *r, struct instant now)
+{
+    const struct vouching *v = &r->vouching;
+
+    return now.ms - v->ticked_at.ms > r->status.timeout_ms ? now : v->unled_at;
+}
+
 bool vouching_lets_expire(const struct replica *r)
 {
     const struct instant now = replica_now(r);
 
-    for (unsigned i = 0; i < r->status.n && now.ms - r->vouching.unled_at.ms < REUNION_MS; i++) {
-        if (r->status.members[i].has_loans && status_is_fresh(&r->status, i, now)) {
+    for (unsigned i = 0; i < r->status.n && now.ms - last_unled(r, now).ms < REUNION_MS; i++) {
+        const struct member *m = &r->status.members[i];
+
+        if ((m->has_loans || m->late_ms > STATUS_LATE_MS) && status_is_fresh(&r->status, i, now)) {
             return false;
         }
     }
@@ -354,9 +364,10 @@ void vouching_init(struct replica *r)
 
 void vouching_tick(struct replica *r, struct instant now)
 {
-    if (!replica_is_ready_leader(r) || !replica_has_majority(r)) {
-        r->vouching.unled_at = now;
-    }
+    const bool is_leading = replica_is_ready_leader(r) && replica_has_majority(r);
+
+    r->vouching.unled_at = is_leading ? last_unled(r, now) : now;
+    r->vouching.ticked_at = now;
     retire_if_due(r, now);
     lasting_tick(r, now);
     sign(r, now);

@@ -182,6 +182,29 @@ TEST(no_hold_is_relied_on_while_a_member_may_let_cluster_time_jump)
     assert_false(view().knows_holds);
 }
 
+/* ---- Expiry */
+
+TEST(a_leader_that_was_paused_ends_no_lease_before_it_knows_of_all_loans)
+{
+    form(LEVEL_HIGHEST);
+    r = cluster.nodes[cluster_leader(&cluster)].replica;
+
+    struct member *peer = &r->status.members[r->status.self == 0];
+
+    r->vouching.unled_at = instant_add_ms(replica_now(r), -HOUR_MS);
+    peer->has_loans = true;
+    assert_true(vouching_lets_expire(r));
+    r->vouching.ticked_at = instant_add_ms(replica_now(r), -HOUR_MS / 2);
+    assert_false(vouching_lets_expire(r));
+    vouching_tick(r, replica_now(r));
+    assert_false(vouching_lets_expire(r));
+    peer->has_loans = false;
+    peer->late_ms = HOUR_MS / 2; /* that message has waited in the socket */
+    assert_false(vouching_lets_expire(r));
+    peer->late_ms = 0;
+    assert_true(vouching_lets_expire(r));
+}
+
 int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_fresh, cluster_done)
@@ -196,6 +219,7 @@ int main(void)
         CASE(a_server_whose_disk_hangs_leaves_its_clients_to_no_witness),
         CASE(a_node_without_quorum_goes_by_the_later_time_of_a_peer),
         CASE(no_hold_is_relied_on_while_a_member_may_let_cluster_time_jump),
+        CASE(a_leader_that_was_paused_ends_no_lease_before_it_knows_of_all_loans),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
