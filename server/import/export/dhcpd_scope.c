@@ -100,7 +100,7 @@ static void write_params(struct dhcpd_export *e, const struct network *n)
         to_dhcpd_write(e, "always-broadcast on;");
     }
     write_bootp(e, n);
-    if (n->server_id_mode == SERVER_ID_FIXED) {
+    if (export_has_server_id(e->settings, n)) {
         to_dhcpd_write(e, "server-identifier %s;", ip4_format(n->server_id, address));
     }
     if (n->rapid_commit) {

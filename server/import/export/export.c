@@ -307,6 +307,16 @@ bool export_is_plain_text(const char *text)
 
 /* --- networks --- */
 
+bool export_has_server_id(const struct settings *s, const struct network *n)
+{
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        if (ip4_equal(s->networks[i].service_address, n->server_id)) {
+            return false;
+        }
+    }
+    return n->server_id_mode == SERVER_ID_FIXED;
+}
+
 void export_note_unsupported(struct plan *p, const struct network *n, const char *what)
 {
     plan_note(

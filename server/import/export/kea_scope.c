@@ -298,7 +298,7 @@ json_t *to_kea_write_network(struct kea_export *e, const struct network *n)
     if (n->ignores_client_id) {
         (void)json_object_set_new(o, "match-client-id", json_false());
     }
-    if (n->server_id_mode == SERVER_ID_FIXED) {
+    if (export_has_server_id(e->settings, n)) {
         char address[IP4_TEXT_MAX];
 
         (void)json_array_append_new(

@@ -103,6 +103,10 @@ bool export_is_plain_text(const char *text);
 
 /* --- networks --- */
 
+/* Returns whether @n has a fixed server identifier for the other server. A virtual IP is none,
+ * because nobody will answer there. */
+bool export_has_server_id(const struct settings *s, const struct network *n);
+
 /* Reports that the other server cannot express @what of the network. */
 void export_note_unsupported(struct plan *p, const struct network *n, const char *what);
 

@@ -282,6 +282,35 @@ TEST(what_the_other_server_has_no_words_for_is_told)
     }
 }
 
+TEST(the_other_server_does_not_name_the_virtual_ip)
+{
+    static const char yaml[] = "service-address: 10.0.0.5\n"
+                               "networks:\n"
+                               "- {name: servers, subnets: [{subnet: 10.0.0.0/24}]}\n"
+                               "- {name: staff, subnets: [{subnet: 10.1.0.0/24}]}\n"
+                               "- {name: lab, subnets: [{subnet: 10.2.0.0/24}], "
+                               "server-identifier: 10.2.0.1}\n";
+    static const char *const formats[] = { "kea", "dhcpd" };
+    static struct config_problems problems;
+    struct settings_file *settings = NULL;
+
+    assert_int_equal(settings_file_parse(bytes_of_text(yaml), &problems, &settings), 0);
+    for (unsigned i = 0; i < sizeof formats / sizeof formats[0]; i++) {
+        struct plan *notes = NULL;
+
+        assert_int_equal(plan_new(&notes), 0);
+
+        char *text = export_format_by_name(formats[i])->write(notes, &settings->value);
+
+        assert_null(strstr(text, "10.0.0.5"));
+        assert_non_null(strstr(text, "10.2.0.1"));
+        assert_int_equal(notes->n_notes[PLAN_LEFT_OUT], 1);
+        free(text);
+        (void)plan_free(notes);
+    }
+    (void)settings_file_free(settings);
+}
+
 TEST(a_subnet_without_a_kea_id_has_the_one_of_its_prefix)
 {
     assert_int_equal(
@@ -302,6 +331,7 @@ int main(void)
         cmocka_unit_test(a_machine_known_by_another_mark_is_written_once),
         cmocka_unit_test(every_class_that_kea_takes_first_is_told),
         cmocka_unit_test(what_the_other_server_has_no_words_for_is_told),
+        cmocka_unit_test(the_other_server_does_not_name_the_virtual_ip),
         cmocka_unit_test(a_subnet_without_a_kea_id_has_the_one_of_its_prefix),
     };
 
