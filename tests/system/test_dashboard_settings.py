@@ -275,6 +275,14 @@ def test_the_field_of_dns_names_takes_a_zone_or_no(lab, browser):
     assert apply(lab, browser).replace("    names: no\n", "") == text != in_force(lab)["source"]
 
 
+def test_a_network_shows_the_ping_and_the_backup_that_it_has_from_the_top(lab, browser):
+    begin(lab, browser, "conflict-detection: yes\ndelay-threshold: [{node: 2, value: 10s}]\n" + OFFICE, "settings/guest")
+    for fold in "More settings", "Delay thresholds", "Subnet 10.9.0.0/24":
+        browser.press(fold)
+    browser.sees("As usual: node 2: 10s.")
+    assert browser.field("Conflict detection").text.startswith("yes (as usual)")
+
+
 def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_whom_it_hits(lab, browser):
     begin(lab, browser)
     node, namespace = lab.nodes[1], lab.add_client("desk", "02:00:00:00:ee:01")
@@ -520,6 +528,7 @@ def test_the_defaults_of_the_schema_are_those_that_count(lab):
         return lab.nodes[1].sql("select document from setting")
     moments = {"renew-time": "50%", "rebind-time": "87.5%"}  # are stored only if the file has them
     least = {"networks": [{"name": "lan", "subnets": [{"subnet": "192.168.77.0/24", **moments}]}]}
+    least["conflict-detection"] = "arp"  # likewise, at the top
     whole = filled(json.loads(ask_for_text(lab.nodes[1], "GET", "/v1/settings/schema")[2]), least)
     assert whole["networks"][0]["limits"]["declines"] and stored(whole) == stored(least)
 

@@ -11,7 +11,7 @@ import { isMap, parse, set, valueAt, written } from "./yaml.js";
 
 const SHOWN = 20; // items of a list; a filter finds the others
 const INLINE = ["subnets", "pools"]; // their main fields stand among those of the network
-const INHERITED = /^(re\w+-time|headroom|without-quorum|spare|next-server|boot-file|server-name)$/;
+const INHERITED = /^(re\w+-time|headroom|without-quorum|spare|next-server|boot-file|server-name|conflict-detection|service-address)$/;
 const opened = new Set();
 let offered; // the settings of which an open dialog has its path
 
@@ -219,7 +219,7 @@ function partsOf(schema, path, usual) {
       (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose.replace("of", "for") : ""));
     } else if (key === "ipv6") {
       if (value) parts.six = h("div", { class: "form part" }, h("h2", {}, part.title),
-        fieldsOf({ ...part, description: "IPv6" }, here, { ...within, options: usual.options6 }, null, "More IPv6 settings"));
+        fieldsOf({ ...part, description: "IPv6" }, here, { ...within, options: usual.options6, "service-address": undefined }, null, "More IPv6 settings"));
       else adds.push(sixAdder(part, here));
       adds.push(!follows(draft.text, path)
         && offer("Follow the router's IPv6 prefix", () => busyWith(offerToFollow(path, (text) => adopt(text, here)))));
@@ -245,7 +245,9 @@ function partsOf(schema, path, usual) {
       lists.push(value?.length > 0 && h("div", {}, h("h2", {}, part.title), itemsOf(part.items, here, within)));
       adds.push(adder(part.items, here));
     } else if (part.items?.properties) {
-      folds.push(fold(part.title, here, () => [itemsOf(part.items, here, {}), adder(part.items, here)]));
+      const inherited = key === "delay-threshold" && !value && listOf(usual[key]).map((one) => `node ${one?.node}: ${one?.value}`).join(", ");
+      folds.push(fold(part.title, here, () => [inherited && h("small", {}, `As usual: ${inherited}. A list here replaces that one.`),
+        itemsOf(part.items, here, {}), adder(part.items, here)]));
     } else if (part.properties && isOften) {
       often.push(h("div", { class: "form part" }, h("p", {}, h("b", {}, part.title, ". "), hintOf(part)), fieldsOf(part, here, {}, null, "More conditions")));
     } else if (part.properties) {
