@@ -56,7 +56,8 @@ class Story:
         return host
 
     def reserve(self, host, *words):
-        where = ("--address",) if host.family == 4 else ("--network", host.segment.name, "--prefix" if host.is_router else "--address6")
+        where = ("--address",) if host.family == 4 else (
+            "--network", host.segment.name, "--prefix" if host.is_router else "--address6")
         self.site.nodes[1].ctl("reservation", "add", *where, host.reserved, *words, "--edit-settings")
 
     def add_reserved(self, network):

@@ -52,7 +52,7 @@ def test_five_commands_make_two_servers_and_a_witness(office):
         assert "as node 2, a server" in second.sh(lines[0])
         page = Page("guides/FAILOVER.md")
         lines.append(second.sh(page.block("leasehold node invite")))
-        page.all_used("delay-threshold")  # lint.docs checks these settings
+        page.all_used("delay-threshold", "service-address")  # lint.docs checks these settings
         assert "as node 3, a witness" in witness.sh(lines[1])
 
         assert_cluster({1: first, 2: second, 3: witness})

@@ -31,7 +31,7 @@
  * returns, the leader ends no lease and no DNS name until the nodes have recorded their loans, or
  * ten seconds have passed.
  *
- * A client may have spare addresses from two nodes, and the log keeps the one that is recorded first.
+ * A client may have spare addresses from two nodes, and the log keeps the one recorded first.
  * So a node abandons its loan when it sees the client select a peer's, and records the loans of its
  * last process, which may have run out long ago, only after the peers have had time for theirs.
  *

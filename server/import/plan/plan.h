@@ -313,7 +313,7 @@ struct plan {
     bool tests_elsewhere;             /* a condition has plan_match_elsewhere() */
     struct plan_reservation *loose;   /* outside the file's subnets: for existing networks */
     bool pings_first;                 /* the old server pings an address before it offers it */
-    bool is_for_new_cluster;          /* so the settings may have keys of the newest level */
+    bool has_top_keys;                /* what holds for all networks stands at the top */
     /* has_silent: a server in the file is disabled or only relays. has_serving: a server assigns
      * addresses. */
     bool has_silent, has_serving;

@@ -211,7 +211,7 @@ static void write_reservations(struct yaml_out *y, struct plan_reservation *list
 /* Returns the `conflict-detection` that stands at the top, for later networks too, or NULL. */
 static const char *detection_at_top(const struct plan *p)
 {
-    return p->pings_first && p->is_for_new_cluster ? "yes" : NULL;
+    return p->pings_first && p->has_top_keys ? "yes" : NULL;
 }
 
 static bool is_as_at_top(const struct plan *p, const struct plan_network *n)

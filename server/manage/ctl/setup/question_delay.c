@@ -57,7 +57,7 @@ struct named {
 static void let_wait(struct asking *a, const struct named *named)
 {
     const struct settings *s = a->settings;
-    bool are_alike = true;
+    bool are_alike = named->n > 0 && a->files->plan->has_top_keys;
 
     for (unsigned k = 0; k < named->n; k++) {
         are_alike = are_alike && delay_in_all(named->routers[k], s) != NULL;

@@ -66,6 +66,7 @@ static int plan(
     struct ip4 *ret_own,
     char **ret_settings)
 {
+    const unsigned level = import_ask_target(line).level;
     struct init_answers a;
     char *made = NULL;
 
@@ -75,10 +76,7 @@ static int plan(
         files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
 
     if (exit == CTL_DONE) { /* a second server joins later, if at all */
-        exit = init_pair_choose(
-            line,
-            import_ask_target(line).level >= LEVEL_OF_LASTING_RUNS,
-            &a.network.pair_serves_alone);
+        exit = init_pair_choose(line, level >= LEVEL_OF_LASTING_RUNS, &a.network.pair_serves_alone);
     }
     if (exit != CTL_DONE) {
         return exit;
@@ -88,7 +86,7 @@ static int plan(
     if (files->set.main == NULL) {
         made = first_files_network(&a.network);
     } else {
-        (void)old_files_convert(files, a.network.pair_serves_alone, &made);
+        (void)old_files_convert(files, level, a.network.pair_serves_alone, &made);
     }
     exit = review_terminal_run(line, files, made == NULL ? "" : made, ret_settings);
     free(made);
