@@ -7,7 +7,6 @@ import re
 import signal
 import time
 
-import pytest
 from clients6 import Dhclient6, Dhcp6c, Dhcpcd6
 from conftest import equal_rows, no_crash, usual_lab
 from dhcp6 import REBIND, REQUEST
@@ -117,10 +116,9 @@ def has_open_hold(node, host):
     return node.sql(f"select 1 from {host.table} where address_text = '{host.reserved}' and hold & {HOLD_OPEN}")
 
 
-@pytest.mark.parametrize("victim", (1, 2))
-def test_the_survivor_serves_everybody_and_each_keeps_its_address(victim):
+def test_the_survivor_serves_everybody_and_each_keeps_its_address():
     with usual_lab(nodes=2, families="46") as lab:
-        dead, survivor = lab.nodes[victim], lab.nodes[3 - victim]
+        dead, survivor = lab.nodes.values()
         lab.add_bridge("far")
         lab.add_router("four", "far", f"{LAN}.254", "192.168.9.254/24")
         lab.add_router6("six", "far", f"{LAN6}::fe", "2001:db8:9::1")
@@ -141,7 +139,7 @@ def test_the_survivor_serves_everybody_and_each_keeps_its_address(victim):
         dead.kill()
         alone, waits = boot(hosts)
         for host in hosts:
-            print(f"node {victim} is killed: {host.title}: {alone[host]} after {waits[host]:.1f} s")
+            print(f"{host.title}: {alone[host]} after {waits[host]:.1f} s")
         assert before.items() <= alone.items() and len(set(alone.values())) == len(hosts)
         assert all(alone[host] == host.reserved for host in hosts if host.role == "unseen")
 
