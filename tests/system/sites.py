@@ -250,7 +250,6 @@ class Story:
     def check_whole(self):
         judge = self.judge
         self.site.wait_until_serving()  # after a skip, that takes longer than coming to rest
-        self.welcome(1)  # a skip may have made a node seem to miss a relay's last message, until it hears the next
         self.site.settle()
         newcomers = [guest for guest in self.welcome(2) if guest.family == 4]
         self.site.settle(events=False)

@@ -152,6 +152,19 @@ TEST(a_node_that_is_silent_is_not_judged)
     assert_false(reachability_is_unreachable(reachability, link, UNREACHED));
 }
 
+TEST(a_node_that_returns_has_not_missed_the_messages_before)
+{
+    struct serving_view view = { .n = 1, .nodes = { { .node = UNREACHED, .is_serving = true } } };
+
+    pass(1000);
+    now += 60000;
+    hear(relay);
+    now += STEP_MS;
+    pass(3000);
+    reachability_apply(reachability, relay, false, &view);
+    assert_true(view.nodes[0].is_serving);
+}
+
 /* A relay that knows the address of one node. */
 TEST(a_node_that_a_relay_does_not_reach_does_not_serve_its_clients)
 {
@@ -297,6 +310,7 @@ int main(void)
         CASE(without_client_traffic_no_node_is_unreachable),
         CASE(a_node_that_does_not_report_what_it_receives_counts_as_reachable),
         CASE(a_node_that_is_silent_is_not_judged),
+        CASE(a_node_that_returns_has_not_missed_the_messages_before),
         CASE(a_node_that_a_relay_does_not_reach_does_not_serve_its_clients),
         CASE(a_node_that_misses_only_some_messages_of_a_relay_has_not_stayed_away),
         CASE(of_what_is_sent_to_one_node_only_those_count_that_hear_the_relay_all_the_same),

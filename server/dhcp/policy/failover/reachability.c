@@ -46,6 +46,7 @@ struct peer {
     unsigned sampling;
     struct instant sampling_at; /* of the last gossip with that sampling */
     struct instant gossip_at;
+    struct instant heard_since; /* without a break */
 };
 
 /* The messages of one source that one peer has missed since it last received one. */
@@ -234,6 +235,9 @@ void reachability_gossip_received(
     unsigned index = index_of_peer(h, node);
 
     note_sampling(&h->peers[index], gossip->sampling, now);
+    if (now.ms - h->peers[index].gossip_at.ms > FRESH_MS) {
+        h->peers[index].heard_since = now;
+    }
     h->peers[index].gossip_at = now;
     for (unsigned i = 0; i < h->n; i++) {
         struct message *m = &h->messages[i];
@@ -285,15 +289,22 @@ void reachability_left(struct reachability *h, uint64_t source, uint32_t node, s
     }
 }
 
+/* Returns whether peer @i would have told of @m, and has not. One that has just started or woken
+ * has no marks of the messages before. */
+static bool lacks(const struct reachability *h, unsigned i, const struct message *m)
+{
+    const struct peer *t = &h->peers[i];
+
+    return t->node != 0 && !instant_before(m->at, t->heard_since) &&
+           is_sampled(m->mark, t->sampling) && (m->received_by & 1u << i) == 0;
+}
+
 static void count_misses(struct reachability *h, const struct message *m, struct instant now)
 {
     struct source *s = take_slot(h, m->source);
 
     for (unsigned i = 0; i < MEMBERS_MAX; i++) {
-        const struct peer *t = &h->peers[i];
-
-        if (t->node != 0 && now.ms - t->gossip_at.ms <= FRESH_MS &&
-            is_sampled(m->mark, t->sampling) && (m->received_by & 1u << i) == 0) {
+        if (now.ms - h->peers[i].gossip_at.ms <= FRESH_MS && lacks(h, i, m)) {
             miss(&s->by[i], m->at);
         }
     }
@@ -306,10 +317,7 @@ static void check_relayed(struct reachability *h, const struct message *m)
     struct source *s = take_slot(h, m->source);
 
     for (unsigned i = 0; i < MEMBERS_MAX; i++) {
-        const struct peer *t = &h->peers[i];
-
-        if (t->node != 0 && t->gossip_at.ms - m->at.ms >= ARRIVAL_MS &&
-            is_sampled(m->mark, t->sampling) && (m->received_by & 1u << i) == 0) {
+        if (h->peers[i].gossip_at.ms - m->at.ms >= ARRIVAL_MS && lacks(h, i, m)) {
             s->by[i].misses = true;
             s->by[i].receives = false;
         }
