@@ -370,6 +370,18 @@ TEST(a_loan_does_not_take_the_place_of_a_reserved_address)
     assert_int_equal(machine_renew(1, "", reserved), MESSAGE_ACK);
 }
 
+/* The partner may be only cut off, and lend its own spare address for the same message. */
+TEST(a_loan_that_no_advertise_has_named_is_brief_until_it_is_renewed)
+{
+    lose_partner();
+
+    struct last_reply6 r = ask6(MSG6(REQUEST, 1, .na = "fd00:1::abc", .waited_ms = 3000));
+
+    assert_int_equal(site6_lease(&r.na, r.address).valid.value, 60);
+    r = ask6(MSG6(RENEW, 1, .na = r.address));
+    assert_true(site6_lease(&r.na, r.address).valid.value > 600);
+}
+
 /* A REQUEST reaches both sides of a cut. Its client takes the first REPLY, that of the majority. */
 TEST(a_loan_does_not_take_the_place_of_what_the_majority_gave_for_the_same_message)
 {
@@ -410,6 +422,7 @@ int main(void)
         CASE(a_loan_does_not_take_the_place_of_a_later_bind),
         CASE(a_loan_takes_the_place_of_a_lease_that_ran_out_while_cluster_time_stood_still),
         CASE(a_loan_does_not_take_the_place_of_a_reserved_address),
+        CASE(a_loan_that_no_advertise_has_named_is_brief_until_it_is_renewed),
         CASE(a_loan_does_not_take_the_place_of_what_the_majority_gave_for_the_same_message),
     };
 

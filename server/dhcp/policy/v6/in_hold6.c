@@ -93,6 +93,22 @@ static bool is_allowed(const struct assignment6 *g, const struct lease6 *row, st
            (renews(g) || v->is_reserved || assign6_admits(g, &v->location));
 }
 
+/*
+ * Returns the lifetime to lend @row for, of @usual. Both sides of a cut may answer a REQUEST that
+ * names no spare address, and neither learns whose REPLY the client takes. So the loan is brief
+ * until it is renewed, and the unused one has ended when the log could record it.
+ */
+static struct seconds time_to_lend(
+    const struct assignment6 *g, const struct lease6 *row, struct seconds usual)
+{
+    enum { UNASKED_S = 60 };
+
+    const bool is_unasked = g->f->requester->request->kind == REQUEST6_REQUEST &&
+                            hold_lender(&row->period) != 0 && !is_named(g, row->prefix);
+
+    return is_unasked && usual.value > UNASKED_S ? (struct seconds){ UNASKED_S } : usual;
+}
+
 /* Plans the lease of @row in *@ret_lease. Returns false if the current IA cannot have it. */
 static bool can_give(struct assignment6 *g, const struct lease6 *row, struct planned6 *ret_lease)
 {
@@ -105,7 +121,7 @@ static bool can_give(struct assignment6 *g, const struct lease6 *row, struct pla
     }
 
     const struct times6 times = assign6_times(g, &v.location);
-    const struct seconds due = assign6_valid(g, &v, times.valid.default_);
+    const struct seconds due = time_to_lend(g, row, assign6_valid(g, &v, times.valid.default_));
     const struct lifetimes6 lifetimes = renumber6_lifetimes(
         g->f, row->prefix, &times, headroom_lease(&g->f->headroom, &row->period, due));
     const struct seconds valid = lifetimes.valid;
