@@ -276,8 +276,9 @@ def test_the_field_of_dns_names_takes_a_zone_or_no(lab, browser):
 
 
 def test_a_network_shows_the_ping_and_the_backup_that_it_has_from_the_top(lab, browser):
-    begin(lab, browser, "conflict-detection: yes\ndelay-threshold: [{node: 2, value: 10s}]\n" + OFFICE, "settings/guest")
-    for fold in "More settings", "Delay thresholds", "Subnet 10.9.0.0/24":
+    text = "conflict-detection: yes\ndelay-threshold: [{node: 2, value: 10s}]\n" + OFFICE
+    begin(lab, browser, text, "settings/guest?field=names")  # which opens More settings, or leaves it open
+    for fold in "Delay thresholds", "Subnet 10.9.0.0/24":
         browser.press(fold)
     browser.sees("As usual: node 2: 10s.")
     assert browser.field("Conflict detection").text.startswith("yes (as usual)")
