@@ -23,6 +23,7 @@ HEADROOM_END_S = 77 * 60  # "49 to 79 minutes" after an outage begins, so this l
 # Where the product cannot keep a line. Each counts only if FAILOVER.md has the sentence.
 LENDER_FAILS = "Its new clients may have to change their address"
 LONG_CUT = "Some DNS names may be missing"
+FIRST_MINUTE = "may first get a lease of one minute"
 
 
 class Judge:
@@ -107,11 +108,16 @@ class Judge:
         if in_phones and not is_phone or is_phone != (lease.options.get(42) == bytes(map(int, PHONE_SERVER.split(".")))):
             self.fault("a class is not kept", f"{host} got {lease}")
 
+    def is_first_minute(self, host, lease, state):
+        """Whether @lease is the brief one of a new DHCPv6 client. Its renewal is then judged at once."""
+        return (host.family, lease.seconds, state) == (6, 60, "asks anew") and self.site.manual.says(FIRST_MINUTE)
+
     def take(self, host, lease, state):
         service, lone = self.service(), self.without_quorum()
         is_waiting = host.reserved not in (None, lease.address)
         self.check_address(host, lease)
-        if service in (FULL, PAIR_ALONE) and lease.seconds < LEASE_S / 4 and not is_waiting:
+        may_be_brief = is_waiting or lone and self.is_first_minute(host, lease, state)
+        if service in (FULL, PAIR_ALONE) and lease.seconds < LEASE_S / 4 and not may_be_brief:
             self.fault("a lease shrinks", f"{host} {state} and gets {lease.seconds} s, during {service}")
         if lease.address != host.address:
             self.note(f"{host} gets {lease.address} for {lease.seconds} s")
@@ -169,6 +175,8 @@ class Judge:
             self.act(host)
         elif got and host in self.waits_since:
             self.check_told(host)
+        elif got and self.is_first_minute(host, got, state):
+            self.act(host, "renews")
 
     def all_act(self, hosts, state=None):
         with concurrent.futures.ThreadPoolExecutor(max(len(hosts), 1)) as pool:
