@@ -16,6 +16,7 @@ enum {
     RETRY_MS = 5000, /* for each write in a row that has failed */
     RETRY_MAX_MS = 60000,
     RECORDING_MS = 5000,       /* for a lasting run to record its loans before it ends */
+    SKEW_MS = 5000,            /* between the wall time of the log and a clock that is right */
     LONG_OFF_MS = 3600 * 1000, /* a recovery frees no address sooner */
 };
 
@@ -162,14 +163,17 @@ static bool has_open_link(const struct replica *r)
 /*
  * Returns for how long this node asks its partner. If it has left a running partner long ago, that
  * has probably gone on without it. Clients may be on this side of a port that does not forward yet,
- * and after so long an outage they lose little by waiting. A wrong clock only changes the wait.
+ * and after so long an outage they lose little by waiting. A clock that is behind the last entry,
+ * as on a host without a battery, shows no short outage. A wrong clock only changes the wait.
  */
 static int64_t ask_ms(const struct replica *r)
 {
     const struct instant last = wall_of(store_wall(r->store), store_cluster_time(r->store));
-    const bool was_long_off = r->ops.wall(r->ops.data).ms - last.ms >= LONG_OFF_MS;
+    const int64_t up_ms = replica_now(r).ms - r->contact.started_at.ms;
+    const int64_t off_ms = r->ops.wall(r->ops.data).ms - up_ms - last.ms;
+    const bool was_briefly_off = off_ms > -SKEW_MS && off_ms < LONG_OFF_MS;
 
-    return was_long_off && !r->lasting.was_alone ? r->config.partner_wait_ms : REPLICA_ALONE_MS;
+    return was_briefly_off || r->lasting.was_alone ? REPLICA_ALONE_MS : r->config.partner_wait_ms;
 }
 
 /* The partner would tell this node that it was replaced, removed or rolled back. It is probably

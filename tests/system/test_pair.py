@@ -64,6 +64,15 @@ def desk(lab):
     return lab.add_client("desk", "02:00:00:00:aa:01")
 
 
+def start_with_short_wait(node):
+    path = pathlib.Path(node.home, "node.yaml")
+    usual = path.read_text()
+    path.write_text(usual.replace("\ncluster:\n", "\ncluster:\n  partner-wait: 5s\n"))
+    node.start()
+    assert wait_for(node.status)
+    path.write_text(usual)
+
+
 def real_clients(lab):
     """Known, new and reserved ones, in this order on the link and behind a relay. Each kind of program is in two roles."""
     lab.add_bridge("far")
@@ -152,7 +161,7 @@ def test_a_node_that_starts_alone_in_1970_without_its_database_gives_the_whole_s
         receiver.requests.clear()
 
         began = time.monotonic()
-        survivor.start()
+        start_with_short_wait(survivor)
         assert laptop.obtain(2 * PATIENCE_S, retry=0.25).yiaddr == laptops
         print(f"the first lease came {time.monotonic() - began:.1f} s after the start")
         assert Client6(cable).ask(INFORMATION_REQUEST)
@@ -274,13 +283,22 @@ def test_a_damaged_or_missing_file_gives_no_lease_until_quorum_is_back(lab, desk
     no_crash(lab)
 
 
+def test_a_clock_that_is_behind_shows_no_short_outage(lab, desk):
+    survivor = lab.nodes[2]
+    cut_power(lab)
+    faults.make_skewable(lab, survivor)
+    with faults.skewed(lab, survivor, -600 * 1000):
+        survivor.start()
+        assert wait_for(lambda: survivor.status().get("outage", {}).get("asks_partner"))
+        assert RawClient(lab, desk).obtain(14) is None  # after a short outage, it serves within ten seconds
+    reunite(lab)
+
+
 def test_partner_wait_shortens_a_start_after_hours_off(lab, desk):
     survivor = lab.nodes[2]
     cut_power(lab)
-    path = pathlib.Path(survivor.home, "node.yaml")
-    path.write_text(path.read_text().replace("\ncluster:\n", "\ncluster:\n  partner-wait: 5s\n"))
     faults.make_skewable(lab, survivor)
     with faults.skewed(lab, survivor, 2 * 3600 * 1000):
-        survivor.start()
+        start_with_short_wait(survivor)
         assert RawClient(lab, desk).obtain(DEFAULT_WAIT_S - 2), survivor.log_text()[-3000:]
     reunite(lab)
