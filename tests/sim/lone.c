@@ -96,7 +96,6 @@ static void swap(struct world *w, struct node *n, unsigned id, unsigned other)
 
     arena_init(&arena);
     world_trace(w, "the operator swaps the reservations %u and %u", id, other);
-    is_replaced[id] = is_replaced[other] = true;
     for (unsigned i = 0; i < 2; i++) {
         const struct operator_reservation *row = find(n, i == 0 ? other : id);
         struct reservation r = find(n, i == 0 ? id : other)->value;
