@@ -17,8 +17,6 @@
 enum {
     ASK_MS = 2000,     /* a lost SYN or ARP request is repeated after a second */
     STEP_MAX_MS = 250, /* a longer gap between two updates is a pause */
-    /* Longer than the hosts and switches of a site differ in coming back from a power cut. */
-    ESTABLISHED_MS = 5 * 60000,
 };
 
 void contact_init(struct replica *r)
@@ -32,20 +30,6 @@ void contact_init(struct replica *r)
         .serving_since = replica_now(r),
         .alone_ms = -1,
     };
-}
-
-/* Returns whether a member of a replaced cluster is still out. It may have been recovered too. */
-static bool has_absent_former(const struct replica *r)
-{
-    const struct lineage *l = store_lineage(r->store);
-
-    for (unsigned i = 0; i < l->n_nodes; i++) {
-        if (lineage_is_absent(r->store, &l->nodes[i]) ||
-            lineage_is_returning(r->store, l->nodes[i].node)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* A node that was paused first reads the status messages from before its pause. */
@@ -70,7 +54,8 @@ static bool has_answer(const struct replica *r, struct instant now)
             return true;
         }
     }
-    return are_all_heard && !has_absent_former(r);
+    /* A member of a replaced cluster that is still out may have been recovered too. */
+    return are_all_heard && !lineage_has_former_out(r->store);
 }
 
 /* Forgets the unheard members that have reported. With @adds, notes all that have not. */
@@ -118,7 +103,7 @@ void contact_update(struct replica *r, struct instant now)
     c->majority_at = now;
     if (c->is_asking && (has_answer(r, now) || c->asked_ms >= ASK_MS)) {
         c->is_asking = false;
-        c->serving_since = instant_add_ms(now, c->is_just_recovered ? -ESTABLISHED_MS : 0);
+        c->serving_since = instant_add_ms(now, c->is_just_recovered ? -FENCE_ESTABLISHED_MS : 0);
         c->is_just_recovered = false;
         update_unheard(r, store_cluster_id(r->store) != 0, now);
         r->upkeep.status_due = now;
@@ -145,7 +130,7 @@ void contact_status_received(struct replica *r, const struct peer_status *s, str
 
 enum fence_state contact_state(const struct replica *r)
 {
-    if (r->contact.is_just_recovered || contact_serving_ms(r) >= ESTABLISHED_MS) {
+    if (r->contact.is_just_recovered || contact_serving_ms(r) >= FENCE_ESTABLISHED_MS) {
         return FENCE_ESTABLISHED;
     }
     return contact_is_asking(r) ? FENCE_WAITING : FENCE_SERVING;

@@ -118,6 +118,15 @@ static int move_files(const char *from, const char *to)
     return r == 0 ? sync_dir(from) : r;
 }
 
+/* Returns the time in the @name of kept files, or -1 if it is another name. */
+static time_t time_of_kept(const char *name)
+{
+    struct tm utc = { 0 };
+    const char *rest = strptime(name, KEPT_FORMAT, &utc);
+
+    return rest != NULL && *rest == '\0' ? timegm(&utc) : -1;
+}
+
 /* Finds the name of the files that were kept last; empty if there are none. */
 static void find_last_kept(const char *dir, char ret_name[NAME_MAX + 1], time_t *ret_time)
 {
@@ -126,12 +135,9 @@ static void find_last_kept(const char *dir, char ret_name[NAME_MAX + 1], time_t 
     ret_name[0] = '\0';
     for (const struct dirent *e = stream == NULL ? NULL : readdir(stream); e != NULL;
          e = readdir(stream)) {
-        struct tm utc = { 0 };
-        const char *rest = strptime(e->d_name, KEPT_FORMAT, &utc);
-
-        if (rest != NULL && *rest == '\0' && strcmp(e->d_name, ret_name) > 0) {
+        if (time_of_kept(e->d_name) >= 0 && strcmp(e->d_name, ret_name) > 0) {
             (void)snprintf(ret_name, NAME_MAX + 1, "%s", e->d_name);
-            *ret_time = timegm(&utc);
+            *ret_time = time_of_kept(e->d_name);
         }
     }
     if (stream != NULL) {
@@ -163,6 +169,24 @@ static int kept_path(const char *dir, char path[PATH_MAX])
     return path_of(dir, name, path);
 }
 
+/* Removes the kept files other than @newest, or they would fill a router's flash. */
+static void remove_earlier(const char *dir, const char *newest)
+{
+    DIR *stream = opendir(dir);
+    char path[PATH_MAX];
+
+    if (stream == NULL) {
+        return;
+    }
+    for (const struct dirent *e = readdir(stream); e != NULL; e = readdir(stream)) {
+        if (time_of_kept(e->d_name) >= 0 && dir_path(dir, e->d_name, path) &&
+            strcmp(path, newest) != 0) {
+            (void)remove_tree(path); /* a failure is logged, and only costs disk space */
+        }
+    }
+    (void)closedir(stream);
+}
+
 int dir_switch_keep(const char *dir, const char *parent, const char *old)
 {
     char kept[PATH_MAX];
@@ -173,6 +197,7 @@ int dir_switch_keep(const char *dir, const char *parent, const char *old)
     r = r == 0 ? sync_dir(parent) : r;
     if (r == 0) {
         log_warning("files-kept", "path=%s next=\"remove it when you no longer need it\"", kept);
+        remove_earlier(dir, kept);
     }
     return r;
 }

@@ -31,8 +31,8 @@ void dir_switch_abort(const char *dir);
  * file of @dir is opened. Returns 0 or ERR_IO. */
 int dir_switch_finish(const char *dir, bool *ret_has_switched);
 
-/* Renames the directory @old, which is in @parent, to the next replaced-<time> of @dir. Returns 0
- * or ERR_IO. */
+/* Renames the directory @old, which is in @parent, to the next replaced-<time> of @dir, and
+ * removes the earlier ones. Returns 0 or ERR_IO. */
 int dir_switch_keep(const char *dir, const char *parent, const char *old);
 
 /* Gets the subdirectory with the old files of the last switch. Returns false if there is none. */

@@ -1,10 +1,11 @@
 #include "replication/fence.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "storage/store.h"
 
-enum { SAME_TIME_MS = 2000 }; /* nodes that began to serve within this time count as equal */
+enum { SAME_TIME_MS = 2000 }; /* the two sides judge at different moments */
 
 bool node_set_has(const struct node_set *s, uint32_t node)
 {
@@ -79,6 +80,7 @@ void fence_fill_hello(const struct fence *f, struct peer_hello *hello)
     hello->replaced = f->replaced;
     hello->state = f->state;
     hello->serving_ms = f->serving_ms;
+    hello->cluster_time = f->cluster_time;
     hello->n_voters = f->n_voters;
     hello->n_unheard = f->unheard.n;
     memcpy(hello->unheard, f->unheard.at, sizeof hello->unheard);
@@ -96,6 +98,7 @@ static struct fence read_hello(const struct peer_hello *hello)
         .n_replaced = hello->n_replaced,
         .state = hello->state,
         .serving_ms = hello->serving_ms,
+        .cluster_time = hello->cluster_time,
         /* An older version lists only itself and its connected peers. */
         .n_voters = hello->state == FENCE_OLDER ? hello->n_addresses : hello->n_voters,
         .unheard.n = hello->n_unheard,
@@ -119,15 +122,31 @@ static bool is_serving(const struct fence *f)
     return f->state == FENCE_SERVING || f->state == FENCE_ESTABLISHED;
 }
 
-/*
- * Returns whether @old may have served after the recovery from @survivor (0: not known), which may
- * have been abandoned. That it serves now is no objection to a successor that is in use. A node
- * that stands back waits for an operator in any case.
- */
-static bool objects(const struct fence *old, uint32_t survivor, bool is_successor_in_use)
+/* Both sides must come to the same verdict, so a peer of 0.8 or older is judged by its rules. */
+static bool have_times(const struct fence *a, const struct fence *b)
 {
-    return (survivor == 0 ? old->unheard.n > 0 : node_set_has(&old->unheard, survivor)) ||
-           (is_serving(old) && !is_successor_in_use) || old->state == FENCE_STANDS_BACK;
+    return a->cluster_time.ms != 0 && b->cluster_time.ms != 0;
+}
+
+/* Returns whether @old began to serve while @survivor (0: not known) was silent. */
+static bool began_without(const struct fence *old, uint32_t survivor)
+{
+    return survivor == 0 ? old->unheard.n > 0 : node_set_has(&old->unheard, survivor);
+}
+
+/* Returns whether @old may have served after the recovery from @survivor, which may have been
+ * abandoned. A node that stands back waits for an operator in any case. */
+static bool objects(const struct fence *old, uint32_t survivor)
+{
+    return began_without(old, survivor) || is_serving(old) || old->state == FENCE_STANDS_BACK;
+}
+
+/* Returns whether @successor has replaced @old, which has served without a break since before. */
+static bool has_never_stopped(const struct fence *old, const struct fence *successor)
+{
+    const struct peer_replaced *entry = find_replaced(successor, old->cluster_id);
+
+    return entry != NULL && is_serving(old) && !began_without(old, entry->survivor);
 }
 
 /* A node that has lost its database does not know its cluster id until it has quorum. */
@@ -153,9 +172,11 @@ static bool has_removed(
 static bool gives_way(
     const struct fence *old, const struct fence *successor, const struct peer_replaced *entry)
 {
-    const bool is_in_use = successor->cluster_id != 0 && successor->state == FENCE_ESTABLISHED;
+    const bool is_overruled = !have_times(old, successor) && successor->cluster_id != 0 &&
+                              successor->state == FENCE_ESTABLISHED &&
+                              has_never_stopped(old, successor);
 
-    return entry != NULL && !objects(old, entry->survivor, is_in_use) &&
+    return entry != NULL && (!objects(old, entry->survivor) || is_overruled) &&
            !has_removed(old, successor, entry);
 }
 
@@ -171,23 +192,45 @@ static bool have_common_past(const struct fence *a, const struct fence *b)
     return has_common;
 }
 
+/* Returns how far the data of @f has come. A successor has a head start on the cluster that it has
+ * replaced, so that the minutes by which the hosts boot earlier or later do not decide. */
+static int64_t progress_ms(const struct fence *f, const struct fence *rival)
+{
+    return f->cluster_time.ms +
+           (find_replaced(f, rival->cluster_id) != NULL ? FENCE_ESTABLISHED_MS : 0);
+}
+
+/* The last criterion of versions 0.5 to 0.8. Neither may win by it. */
+static bool has_served_longer(const struct fence *a, const struct fence *b)
+{
+    if (is_serving(a) != is_serving(b)) {
+        return is_serving(a);
+    }
+    return a->serving_ms > b->serving_ms && a->serving_ms - b->serving_ms > SAME_TIME_MS;
+}
+
 /*
- * Returns whether @a may go on beside its rival @b. The one that returns stands back. Of two that
- * return at about the same time, it is the one that fewer members have rejoined; @counts_voters is
- * false if one is the old cluster, and no operator has chosen it by removing the survivor.
+ * Returns whether @a may go on beside its rival @b. @counts_voters is false if one is the old
+ * cluster, and no operator has chosen it by removing the survivor.
  */
 static bool prevails(const struct fence *a, const struct fence *b, bool counts_voters)
 {
+    if (have_times(a, b) && has_never_stopped(a, b) != has_never_stopped(b, a)) {
+        return has_never_stopped(a, b);
+    }
     if ((a->state == FENCE_ESTABLISHED) != (b->state == FENCE_ESTABLISHED)) {
         return a->state == FENCE_ESTABLISHED;
     }
     if (counts_voters && a->n_voters != b->n_voters) {
         return a->n_voters > b->n_voters;
     }
-    if (is_serving(a) != is_serving(b)) {
-        return is_serving(a);
+    if (!have_times(a, b)) {
+        return has_served_longer(a, b);
     }
-    return a->serving_ms > b->serving_ms && a->serving_ms - b->serving_ms > SAME_TIME_MS;
+
+    const int64_t lead_ms = progress_ms(a, b) - progress_ms(b, a);
+
+    return llabs(lead_ms) > SAME_TIME_MS ? lead_ms > 0 : a->cluster_id > b->cluster_id;
 }
 
 /* An older version can only be fenced, so each doubt counts in its favour. */
@@ -261,7 +304,7 @@ void fence_fill_refusal(const struct fence *self, struct fence_verdict v, struct
 struct fence_verdict fence_read_refusal(const struct fence *self, const struct peer_refusal *r)
 {
     if (r->is_replaced && r->order == FENCE_GO_ON) { /* an older version has heard no objection */
-        return (struct fence_verdict){ objects(self, 0, false) ? FENCE_GO_ON : FENCE_REPLACED,
+        return (struct fence_verdict){ objects(self, 0) ? FENCE_GO_ON : FENCE_REPLACED,
                                        FENCE_GO_ON };
     }
     return (struct fence_verdict){ r->order, r->own_order };

@@ -15,6 +15,9 @@
  * serves nobody, and keeps its files until an operator recovers it or takes it into the other.
  */
 
+/* Longer than the hosts and switches of a site differ in coming back from a power cut. */
+enum { FENCE_ESTABLISHED_MS = 5 * 60000 };
+
 /* What a node says of itself in its Hello. The numbers are part of the peer protocol. */
 enum fence_state {
     FENCE_OLDER = 0,   /* it runs version 0.4, which says nothing, and cannot stand back */
@@ -53,7 +56,8 @@ struct fence {
     unsigned n_replaced;
     struct peer_replaced replaced[RECOVERIES_MAX];
     enum fence_state state;
-    uint64_t serving_ms; /* of its cluster, without a break; by monotonic clocks */
+    uint64_t serving_ms;         /* of its cluster, without a break; by monotonic clocks */
+    struct instant cluster_time; /* 0: it has no log, or runs a version before 0.9 */
     unsigned n_voters;
     struct node_set unheard;
     struct node_set removed;       /* from its cluster; the last ones, if there are more */

@@ -46,6 +46,8 @@ struct fence replica_fence(const struct replica *r)
     f.n_voters = status_count_voters(&r->status);
     f.state = replica_stands_back(r) ? FENCE_STANDS_BACK : contact_state(r);
     f.serving_ms = contact_serving_ms(r);
+    /* The estimate also runs while a node waits for a majority, and its data stands still. */
+    f.cluster_time = contact_is_asking(r) ? store_cluster_time(r->store) : replica_cluster_time(r);
     for (const struct known_rival *k = r->rivals; k < r->rivals + MEMBERS_MAX; k++) {
         if (is_dismissed(r, k)) {
             f.dismissed.at[f.dismissed.n++] = k->rival.node;
@@ -78,6 +80,23 @@ unsigned replica_rivals(const struct replica *r, struct rival rivals[MEMBERS_MAX
         }
     }
     return n;
+}
+
+struct instant replica_claims_since(const struct replica *r)
+{
+    const struct lineage_recovery *last = lineage_last(store_lineage(r->store));
+
+    if (last == NULL) {
+        return (struct instant){ 0 };
+    }
+
+    bool has_claims = lineage_has_former_out(r->store);
+
+    for (unsigned i = 0; i < r->status.n; i++) {
+        has_claims |= r->status.members[i].collisions.n_clients > 0 &&
+                      status_is_fresh(&r->status, i, replica_now(r));
+    }
+    return has_claims ? last->since : (struct instant){ 0 };
 }
 
 bool replica_knows_idle(const struct replica *r, uint32_t node)

@@ -26,6 +26,10 @@ void replica_met(struct replica *r, struct rival peer, enum fence_order order);
 /* Lists the other nodes that have stood back within the last seconds. Returns how many. */
 unsigned replica_rivals(const struct replica *r, struct rival rivals[MEMBERS_MAX]);
 
+/* Returns the cluster time of the last recovery while an old node's claims on free addresses count
+ * (hold_old_claim()): it is still out, or has returned with clients whose leases run. Else 0. */
+struct instant replica_claims_since(const struct replica *r);
+
 /* Returns whether the fence has just shown that @node stands back, or is in no cluster. */
 bool replica_knows_idle(const struct replica *r, uint32_t node);
 

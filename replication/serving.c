@@ -1,4 +1,5 @@
 #include "replication/replica_state.h"
+#include "replication/rivals.h"
 
 /*
  * Builds the failover view (serving.h): adds this node's own state to the members' status.
@@ -70,6 +71,7 @@ static void describe_self(const struct replica *r, struct serving_view *ret_view
     ret_view->has_share = claim_has_share(r);
     ret_view->is_early =
         instant_before(replica_now(r), instant_add_ms(r->upkeep.starting_until, EARLY_MS));
+    ret_view->claims_since = replica_claims_since(r);
     ret_view->room = r->upkeep.room.size;
     ret_view->away = store_run(r->store, r->config.node).away;
     ret_view->since = r->clock.since;

@@ -94,10 +94,11 @@ struct member {
     uint64_t database_used;  /* bytes; 0: not reported */
     struct peer_https https;
     struct peer_profile profile;
-    bool is_leaving;            /* it is drained, or is shutting down on request */
-    uint64_t receivers;         /* digest of its receivers of notifications; 0: not reported */
-    uint64_t backup_saved_ms;   /* wall time of its last scheduled backup; 0: none */
-    bool backup_failed;         /* its last scheduled backup failed */
+    bool is_leaving;          /* it is drained, or is shutting down on request */
+    uint64_t receivers;       /* digest of its receivers of notifications; 0: not reported */
+    uint64_t backup_saved_ms; /* wall time of its last scheduled backup; 0: none */
+    bool backup_failed;       /* its last scheduled backup failed */
+    struct peer_collisions collisions;
     uint64_t question;          /* number of its latest quorum read (confirm.c) */
     uint64_t answered, log_end; /* our latest question that it answered, and its last index then */
     struct digest digest;       /* of its state at applied_index */

@@ -1,4 +1,5 @@
 #include "replication/replica_state.h"
+#include "replication/rivals.h"
 #include "storage/lease/hold.h"
 
 /*
@@ -282,6 +283,7 @@ static bool search(struct replica *r, struct instant now)
     plan->now = upkeep_stamp(r);
     plan->all = voucher_of_all(r, true);
     plan->present = voucher_of_all(r, false);
+    plan->claims_since = replica_claims_since(r);
     plan->wants_spares = status_count_voters(&r->status) > 1;
     v->planned_at = plan->n == 0 ? now : v->planned_at;
     plan->needs_entry |= proven_needs_entry(r, plan->now);

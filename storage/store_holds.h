@@ -84,7 +84,8 @@ struct hold_plan {
     struct voucher (*voucher_of)(const void *data, uint32_t node); /* NULL: `all` */
     const void *data;
     struct room room;
-    bool wants_spares; /* the cluster has several voters */
+    struct instant claims_since; /* see hold_old_claim() */
+    bool wants_spares;           /* the cluster has several voters */
 
     bool needs_entry; /* a hold was closed by the last entry */
     unsigned n;

@@ -21,15 +21,17 @@ struct recall_wish {
 struct recall_search {
     struct recall_wish wish;
     struct instant now;
-    uint64_t part;          /* selects where a large pool is searched */
-    unsigned rank, n_ranks; /* this node's share, which keeps it from its peers' choices */
+    struct instant claims_since; /* see hold_old_claim() */
+    uint64_t part;               /* selects where a large pool is searched */
+    unsigned rank, n_ranks;      /* this node's share, which keeps it from its peers' choices */
     /* Returns whether the client can wait for the hold @t of @at. */
     bool (*suits)(void *data, struct ip_prefix at, const struct lease_period *t);
     void *data;
 };
 
 /* Returns whether a search could find anything better than `chosen`. Costs one lookup. */
-bool store_may_recall(const struct store *s, const struct recall_wish *wish);
+bool store_may_recall(
+    const struct store *s, const struct recall_wish *wish, struct instant claims_since);
 
 /* Finds the best address or prefix for the client. Returns false if none is better than
  * `chosen`. */

@@ -68,6 +68,7 @@ static void restart(void *data) __attribute__((__noreturn__));
 static void restart(void *data)
 {
     app_service_stop(data); /* the next start may have no links to remove the address from */
+    app_collisions_save(data);
     process_restart(NULL);
 }
 
@@ -174,6 +175,7 @@ static void gossip_fill(void *data, struct gossip *ret_gossip)
         app_addresses_gossip_fill(a, ret_gossip);
         ddns_gossip_fill(a->ddns, ret_gossip);
     }
+    app_collisions_gossip_fill(a, ret_gossip);
     ret_gossip->receivers = a->receivers_digest;
     ret_gossip->backup_saved_ms = a->backup.saved_ms;
     ret_gossip->backup_failed = a->backup.error != NULL;
@@ -542,6 +544,7 @@ static int open_event_log(struct app *a)
         event_raise(EVENT_DATABASE_REBUILT, "node=%u", a->file->value.node);
     }
     app_recover_report(a);
+    app_collisions_report(a);
     return 0;
 }
 

@@ -90,6 +90,12 @@ struct spare_probe {
     uint8_t n_given_back[512]; /* by a hash of the host that has answered */
 };
 
+/* The clients that this node had served alone when it was fenced (collisions.c). */
+struct app_collisions {
+    unsigned n_clients;
+    struct instant until; /* monotonic: the end of their last loan */
+};
+
 enum { APP_SIDE_SERVICES = 3 };
 
 struct side_services {
@@ -134,6 +140,7 @@ struct app {
     struct nameserver *nameserver;
     struct name_transfer *name_transfer;
     struct spare_probe spare_probe;
+    struct app_collisions collisions;
     struct admin *admin;
     struct side_services side;
     struct app_routers *routers;
@@ -304,6 +311,11 @@ bool app_probe_anywhere(struct app *a, struct probe *p, bool may_route);
 
 /* spare_probe.c: gives back the spare addresses at which a host answers */
 void app_spare_probe_tick(struct app *a);
+
+/* collisions.c: notes the loans of a node that is fenced, and reports them after its restart */
+void app_collisions_save(struct app *a);
+void app_collisions_report(struct app *a);
+void app_collisions_gossip_fill(struct app *a, struct gossip *ret_gossip);
 
 /* networks.c: findings about how the interfaces match the networks */
 void app_networks_tick(struct app *a);

@@ -22,6 +22,7 @@ struct search {
     /* mask per rank, for a block that starts at a multiple of n_ranks */
     uint64_t shares[ALLOCATE_RANKS_MAX];
     enum reuse reuse;
+    enum old_claim worst_claim; /* that a remembered row may have */
     unsigned n_offered;
     unsigned n_samples;
     bool found;
@@ -178,6 +179,15 @@ static bool is_unclaimed(const struct search *s, struct ip4 a)
     return !is_offered(s->request, a) && !is_named(s, a);
 }
 
+/* Returns true if a node of a replaced cluster may give the free address of @l to another client.
+ */
+static bool is_wanted_by_old_node(const struct search *s, const struct lease *l)
+{
+    const enum old_claim claim = hold_old_claim(&l->period, s->request->claims_since);
+
+    return claim > s->worst_claim && !(claim == OLD_CLAIM_OF_CLIENT && is_clients(s, l, false));
+}
+
 /* Returns true if the client can get the address of its lease @l again. With @any_mac, an ended
  * lease qualifies whatever its MAC address was. */
 static bool can_return_to(const struct search *s, const struct lease *l, bool any_mac)
@@ -186,7 +196,7 @@ static bool can_return_to(const struct search *s, const struct lease *l, bool an
     bool is_held = lease_is_held(l, s->request->now);
 
     if (l->state == LEASE_DECLINED || l->state == LEASE_REVOKED || subnet == NULL ||
-        !is_allowed(s, subnet, l->address)) {
+        !is_allowed(s, subnet, l->address) || (!is_held && is_wanted_by_old_node(s, l))) {
         return false;
     }
     if (is_held || !any_mac) {
@@ -289,11 +299,13 @@ static bool take_wanted(struct search *s)
     struct ip4 a = s->request->wanted;
     const struct subnet *subnet = candidate_of(s->request, a);
     const struct reservation *r = network_map_reservation_of_address(s->map, a);
+    struct lease l;
+    const bool has_row = lease_table_find(s->leases, a, &l);
 
     s->source = ALLOCATE_WANTED;
     if (ip4_is_any(a) || subnet == NULL || !is_allowed(s, subnet, a) || !is_free(s, a, r != NULL) ||
         is_offered(s->request, a) || is_named(s, a) ||
-        (s->request->saves_room && lease_table_number(s->leases, a) == 0)) {
+        (has_row ? r == NULL && is_wanted_by_old_node(s, &l) : s->request->saves_room)) {
         return false;
     }
     return take(s, a, subnet);
@@ -333,11 +345,14 @@ static bool visit(struct search *s, struct ip4 a, const struct subnet *subnet)
         return take(s, a, subnet);
     }
     ensure(lease_table_find(s->leases, a, &l));
+    if (is_wanted_by_old_node(s, &l)) {
+        return ++s->n_offered >= ALLOCATE_OFFERED_MAX;
+    }
     if (s->reuse != REUSE_OLDEST) {
         return visit_reversed(s, &l, subnet);
     }
     if (lease_period_is_spare(&l.period) && !hold_key_is_of_client(l.client_key) &&
-        !hold_was_returned(&l.period)) {
+        !hold_was_returned(&l.period) && s->worst_claim == OLD_CLAIM_NONE) {
         return take(s, a, subnet);
     }
     if (!s->found || instant_before(l.held_until, s->best_ended)) {
@@ -558,9 +573,8 @@ static bool search_both(struct search *s)
                                   : search_for(s, ALLOCATE_NEW) || search_for(s, ALLOCATE_RECYCLED);
 }
 
-static bool search_group(struct search *s, bool for_classes)
+static bool search_edges_last(struct search *s)
 {
-    s->for_classes = for_classes;
     s->for_edges = false;
     s->met_edges = false;
     if (search_both(s)) {
@@ -568,6 +582,19 @@ static bool search_group(struct search *s, bool for_classes)
     }
     s->for_edges = s->met_edges;
     return s->for_edges && search_both(s);
+}
+
+static bool search_group(struct search *s, bool for_classes)
+{
+    const enum old_claim end = s->request->claims_since.ms == 0 ? OLD_CLAIM_OF_CLIENT : OLD_CLAIMS;
+
+    s->for_classes = for_classes;
+    for (s->worst_claim = OLD_CLAIM_NONE; s->worst_claim < end; s->worst_claim++) {
+        if (search_edges_last(s)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool search_pools(struct search *s)

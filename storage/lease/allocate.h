@@ -30,6 +30,10 @@
  * addresses, and then the leases that ended last. Those stay their clients' while never-used
  * addresses outnumber them, since a hash then rarely hits a lost lease.
  *
+ * After a recovery, a node of the old cluster may start where it does not learn of that. So the
+ * addresses that it keeps for its clients go last, and its spare addresses last of all, even if the
+ * client has had one of them or asks for it (hold_old_claim()).
+ *
  * A node's share is the addresses with address % n_ranks == rank. This splits even a pool of ten
  * addresses evenly, and is a simple mask for each word of 64 addresses. Pure: the same arguments
  * give the same address.
@@ -60,6 +64,7 @@ struct allocate_request {
     /* may choose a lease that the host has under another MAC address or client identifier */
     bool may_take_over;
     bool is_just_restored;
+    struct instant claims_since; /* see hold_old_claim() */
     bool saves_room; /* prefer remembered leases to never-used addresses, even to a wanted one */
     /* Returns true if a declined address of @subnet can be probed. NULL means never. */
     bool (*can_probe_declined)(void *data, const struct subnet *subnet);

@@ -129,6 +129,17 @@ bool hold_is_orphan(const struct lease_period *t)
     return (t->hold & ~HOLD_LASTING) == (HOLD_SPARE | HOLD_CLOSED) && t->node == 0;
 }
 
+enum old_claim hold_old_claim(const struct lease_period *t, struct instant since)
+{
+    if (since.ms == 0 || instant_before(since, t->started_at)) {
+        return OLD_CLAIM_NONE;
+    }
+    if (lease_period_is_spare(t)) {
+        return hold_is_orphan(t) || hold_was_orphan(t) ? OLD_CLAIM_OF_ANYBODY : OLD_CLAIM_NONE;
+    }
+    return instant_before(since, t->held_until) ? OLD_CLAIM_OF_CLIENT : OLD_CLAIM_NONE;
+}
+
 bool hold_spare_admits(
     const struct lease_period *t,
     enum bind_source source,

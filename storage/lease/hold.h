@@ -123,6 +123,13 @@ static inline bool hold_was_orphan(const struct lease_period *t)
     return t->hold == HOLD_SPARE && t->node == 0 && !hold_was_returned(t);
 }
 
+/* To whom a node of a replaced cluster may still give an address that is free here. */
+enum old_claim { OLD_CLAIM_NONE, OLD_CLAIM_OF_CLIENT, OLD_CLAIM_OF_ANYBODY, OLD_CLAIMS };
+
+/* Returns that for the row @t, after the recovery at @since (0: no old node counts). Such a node
+ * keeps the spare addresses that it had, and the leases that were held then. */
+enum old_claim hold_old_claim(const struct lease_period *t, struct instant since);
+
 /* Returns whether @t is a spare address that a Bind of @origin may give to a client. */
 bool hold_spare_admits(
     const struct lease_period *t,

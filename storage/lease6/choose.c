@@ -21,7 +21,9 @@ struct search {
     struct choice6 *choice;
     struct verdict6 refusal; /* LIMITED: one candidate hit a limit, so all would */
     unsigned n_avoided;      /* candidates that were skipped because a host has registered them */
-    uint8_t moves_from;      /* the length of a choice that only a class's pool may replace; or 0 */
+    enum old_claim worst_claim; /* that the row of a choice may have */
+    unsigned n_claimed;         /* candidates that were skipped for a worse one */
+    uint8_t moves_from; /* the length of a choice that only a class's pool may replace; or 0 */
 };
 
 /* An address pool or a delegation pool, seen as consecutive slots of one prefix length. */
@@ -105,6 +107,25 @@ static bool avoids(struct search *s, struct prefix6 p, const struct verdict6 *v)
     return true;
 }
 
+/* Returns true if a node of a replaced cluster may give the free @p to another client. */
+static bool is_wanted_by_old_node(struct search *s, struct prefix6 p, enum choice6_source source)
+{
+    struct lease6 row;
+
+    if (s->r->claims_since.ms == 0 || s->n_claimed == CHOICE6_AVOIDED_MAX ||
+        source == CHOICE6_RESERVATION || !lease6_table_find(s->g->leases, p, &row) ||
+        !lease_period_is_remembered(&row.period)) {
+        return false;
+    }
+
+    const enum old_claim claim = hold_old_claim(&row.period, s->r->claims_since);
+    const bool is_own = bytes_equal(row.client.duid, s->r->ia.client->duid);
+    const bool is_wanted = claim > s->worst_claim && !(claim == OLD_CLAIM_OF_CLIENT && is_own);
+
+    s->n_claimed += is_wanted;
+    return is_wanted;
+}
+
 /* Chooses @p and returns true, if a Bind6 for it would succeed. */
 static bool take(struct search *s, struct prefix6 p, enum choice6_source source)
 {
@@ -112,7 +133,8 @@ static bool take(struct search *s, struct prefix6 p, enum choice6_source source)
     struct bind6_item item = { .prefix = p, .iaid = ia->iaid, .others = OTHERS_STAY };
     struct verdict6 v;
 
-    if (!is_near_enough(s, p.length) || (s->r->is_kept != NULL && s->r->is_kept(s->r->data, p))) {
+    if (!is_near_enough(s, p.length) || (s->r->is_kept != NULL && s->r->is_kept(s->r->data, p)) ||
+        is_wanted_by_old_node(s, p, source)) {
         return false;
     }
     if (rules6_check_bind(s->g, &s->bind, &item, &v) == OUTCOME_TAKEN && v.may_hand_over) {
@@ -354,6 +376,19 @@ static bool take_of_rank(struct search *s, int rank, enum tree_rows which)
     return false;
 }
 
+/* Takes an ended lease of another client. */
+static bool take_remembered(struct search *s, int rank)
+{
+    bool is_taken = take_of_rank(s, rank, TREE_HOLDING);
+
+    while (!is_taken && s->n_claimed > 0 && s->worst_claim < OLD_CLAIM_OF_ANYBODY) {
+        s->worst_claim++;
+        is_taken = take_of_rank(s, rank, TREE_HOLDING);
+    }
+    s->worst_claim = OLD_CLAIM_NONE;
+    return is_taken;
+}
+
 static bool take_of_pools(struct search *s)
 {
     unsigned length = 0;
@@ -361,7 +396,7 @@ static bool take_of_pools(struct search *s)
     for (int rank = next_rank(s, -1, &length); rank != RANK_NONE;
          rank = next_rank(s, rank, &length)) {
         if (take_own(s, false, length_wanted(s) == 0 ? 0 : length) ||
-            take_of_rank(s, rank, TREE_ALL) || take_of_rank(s, rank, TREE_HOLDING)) {
+            take_of_rank(s, rank, TREE_ALL) || take_remembered(s, rank)) {
             return true;
         }
     }

@@ -21,7 +21,8 @@
  * unrestricted pool, unless that lease is running, or fits the length hint better.
  *
  * After a restore, step 5 begins with what the old cluster would have given last, as in IPv4
- * (storage/lease/allocate.h).
+ * (storage/lease/allocate.h). After a recovery, what an old node may still give out likewise goes
+ * last in steps 3 to 5.
  *
  * A lease that another IA holds is chosen only if `may_take_over` agrees. An address that a host
  * has registered is the last resort: anyone can register one, so that must not exhaust a pool.
@@ -48,6 +49,7 @@ struct choice6_request {
     uint8_t length_to_beat; /* accept only lengths nearer to the hint than this; 0: any */
     bool may_move;          /* to the pool of a class */
     bool is_just_restored;
+    struct instant claims_since; /* see hold_old_claim(); 0 for a renewal */
     /* Returns true for a candidate that must be skipped, in any of the steps. May be NULL. */
     bool (*is_kept)(void *data, struct prefix6 p);
     /*

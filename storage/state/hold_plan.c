@@ -500,6 +500,7 @@ static void take(
     /* The former hold of its last client would keep it from being recalled. */
     if (hold_row_find(s, at, &row) &&
         (hold_was_returned(hold_row_period(&row)) ||
+         hold_old_claim(hold_row_period(&row), plan->claims_since) == OLD_CLAIM_OF_ANYBODY ||
          (hold_row_has_client(&row) &&
           instant_before(plan->now, hold_row_facts(s, &row, plan->now, plan->now).former_end)))) {
         return;

@@ -64,6 +64,18 @@ bool lineage_is_returning(const struct store *s, uint32_t node)
            (row->role == STORE_VOTER || row->role == STORE_STANDBY);
 }
 
+bool lineage_has_former_out(const struct store *s)
+{
+    const struct lineage *l = &s->lineage;
+
+    for (const struct former_node *f = l->nodes; f < l->nodes + l->n_nodes; f++) {
+        if (lineage_is_absent(s, f) || lineage_is_returning(s, f->node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int state_load_recovery(struct store *s, enum row_table table)
 {
     struct lineage *l = &s->lineage;

@@ -62,4 +62,7 @@ bool lineage_is_absent(const struct store *s, const struct former_node *f);
 /* Returns whether @node is a former member that has been added, and has not arrived yet. */
 bool lineage_is_returning(const struct store *s, uint32_t node);
 
+/* Returns whether a former member is absent or returning. It may start with the old data. */
+bool lineage_has_former_out(const struct store *s);
+
 #endif

@@ -39,7 +39,7 @@ bool recalled_has(const struct recalled *r, struct ip_prefix at, struct instant 
 /* ---- The search */
 
 /* What speaks against an address, as in the allocators. A higher bit weighs more. */
-enum { OF_PEER = 1, OF_PAST_CLIENT = 2, OF_OPEN_POOL = 4, OF_NOTHING = 8 };
+enum { OF_PEER = 1, OF_PAST_CLIENT = 2, OF_OLD_SPARE = 4, OF_OPEN_POOL = 8, OF_NOTHING = 16 };
 
 struct choice {
     unsigned drawbacks;
@@ -58,11 +58,20 @@ static bool is_wished(const struct recall_wish *w, const struct hold_pool *p)
            !(w->is_for_class && class_set_is_empty(p->classes));
 }
 
-static bool remembers_client(const struct store *s, struct ip_prefix at)
+static unsigned drawbacks_of_row(const struct hold_row *row, struct instant claims_since)
+{
+    const enum old_claim claim = hold_old_claim(hold_row_period(row), claims_since);
+
+    return (hold_row_has_client(row) ? OF_PAST_CLIENT : 0) |
+           (claim == OLD_CLAIM_OF_ANYBODY ? OF_OLD_SPARE : 0);
+}
+
+static unsigned drawbacks_at(
+    const struct store *s, struct ip_prefix at, struct instant claims_since)
 {
     struct hold_row row;
 
-    return hold_row_find(s, at, &row) && hold_row_has_client(&row);
+    return hold_row_find(s, at, &row) ? drawbacks_of_row(&row, claims_since) : 0;
 }
 
 static bool find_pool(
@@ -124,7 +133,7 @@ static void consider(
     const struct ip_prefix at = hold_row_at(row);
     const uint64_t number = row->is_ipv6 ? hash64(ip_bytes(&at.network), 0) : row->v4.address.value;
     const struct choice c = {
-        .drawbacks = drawbacks_of(p) | (hold_row_has_client(row) ? OF_PAST_CLIENT : 0) |
+        .drawbacks = drawbacks_of(p) | drawbacks_of_row(row, q->claims_since) |
                      (number % q->n_ranks != q->rank ? OF_PEER : 0),
         .awaited_until = hold_awaited_until(hold_row_period(row)),
         .at = at,
@@ -175,10 +184,11 @@ static bool can_recall_only(const struct store *s, const struct recall_search *q
            is_given_by(s, &p, w->only);
 }
 
-bool store_may_recall(const struct store *s, const struct recall_wish *wish)
+bool store_may_recall(
+    const struct store *s, const struct recall_wish *wish, struct instant claims_since)
 {
     return wish->chosen.length == 0 || !class_set_is_empty(wish->classes) ||
-           remembers_client(s, wish->chosen);
+           drawbacks_at(s, wish->chosen, claims_since) != 0;
 }
 
 bool store_find_recall(
@@ -193,7 +203,7 @@ bool store_find_recall(
         return can_recall_only(s, q);
     }
     if (w->chosen.length > 0 && find_pool(s, w->network, w->chosen.network, &p)) {
-        best.drawbacks = drawbacks_of(&p) | (remembers_client(s, w->chosen) ? OF_PAST_CLIENT : 0);
+        best.drawbacks = drawbacks_of(&p) | drawbacks_at(s, w->chosen, q->claims_since);
     }
     for (unsigned i = 0; hold_pool_at(s, w->network, i, &p); i++) {
         if (ip_prefix_overlaps(w->within, (struct ip_prefix){ p.first, p.length }) &&

@@ -182,13 +182,13 @@ def make_skipping(lab, node):
     node.environment.update(SKEW_SKIPS="1")
 
 
-def skip_to(lab, seconds):
+def skip_to(lab, seconds, settles=True):
     """Lets time pass for all nodes, until they have skipped so many seconds in all. With quorum, they then come to rest:
     at first each takes its peers for silent."""
-    has_quorum = lab.has_quorum()
+    settles = settles and lab.has_quorum()
     for node in lab.nodes.values():
         set_skew(node, seconds * 1000)
-    if has_quorum:
+    if settles:
         lab.settle(events=False)
 
 

@@ -57,10 +57,10 @@ class WireWatch:
         for one in self.sockets:
             one.close()
 
-    def skip(self, seconds):
+    def skip(self, seconds, settles=True):
         """Lets time pass for the leases, and for the nodes, which need faults.make_skipping()."""
         self.skipped_s += seconds
-        faults.skip_to(self.lab, self.skipped_s)
+        faults.skip_to(self.lab, self.skipped_s, settles)
 
     def watch(self):
         while not self.ending.is_set():

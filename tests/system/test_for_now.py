@@ -9,17 +9,20 @@ import shutil
 import subprocess
 import time
 
+import pytest
+
 import faults
 from alerts import raised
 from conftest import equal_rows, no_crash, usual_lab
 from for_now import WireWatch, assert_whole, go_on_alone, roles
 from lab import LAN, PATIENCE_S, wait_for
+from load import all_go_on, asking
 from pair import have_stock, is_recorded, spares_of
 from rawclient import RawClient
 from receiver_servers import WEB, WebServer
 from recovery import kept, recover
 from usual import ANSWERS
-from versions import OLDER
+from versions import HIGHEST, OLDER
 
 SERVICE = f"{LAN}.50"
 SETTINGS = f"""\
@@ -137,7 +140,7 @@ def test_power_cuts_during_the_step_and_during_the_return_need_no_second_step():
 
 
 def test_the_other_node_was_only_cut_off():
-    """It rejoins by itself, and its clients keep their addresses. If it has gone on alone too, an operator must choose."""
+    """It rejoins by itself, and tells of the client that it has served. If it has gone on alone too, an operator must choose."""
     with cluster() as lab, WireWatch(lab) as wire:
         first, second = lab.nodes.values()
         lab.add_bridge("beyond")
@@ -150,21 +153,29 @@ def test_the_other_node_was_only_cut_off():
                 lab.wait_for_carrier(port)
         move("beyond")
         go_on_alone(second)
+        wire.skip(4000, settles=False)
+        assert wait_for(lambda: not second.status()["holds"]["closed"]), "the old spare addresses are free now"
         guests = [guest(lab), guest(lab, beyond)]
         move("lan")
-        assert_whole(lab)
+        assert wait_for(lambda: all(raised(node) == [("clients-may-collide", 1)] for node in (first, second)), 2 * PATIENCE_S)
+        assert "has served 1 client after a recovery" in " ".join(second.ctl("status", check=False).split())
+        assert wait_for(lambda: "clients=1 minutes=60" in second.ctl("events", "--type", "served-after-recovery"))
+        assert have_stock(lab, 1), "but not with the address that the far client has"
         assert all(one.rebind().yiaddr == one.address for one in guests) and is_recorded(first, guests)
+        wire.skip(3600)
+        assert_whole(lab)
 
         move("beyond")
         go_on_alone(second)
-        time.sleep(3)  # the cluster that has served for over two seconds longer prevails
+        time.sleep(3)  # the cluster that has run for over two seconds longer prevails
         go_on_alone(first)
-        n_kept = len(kept(first))
+        before = kept(first)
         move("lan")
         assert wait_for(lambda: raised(first) == [("node-stands-back", 1)] and ("node-stands-back", 1) in raised(second))
-        assert guest(lab) and len(kept(first)) == n_kept and roles(second) == {2: "voter"}
+        assert guest(lab) and kept(first) == before and roles(second) == {2: "voter"}
         second.ctl("node", "rejoin", "1")
         assert_whole(lab)
+        assert len(kept(first)) == 1 and kept(first) != before, "only the newest files stay"
         assert not wire.twice
         no_crash(lab)
 
@@ -212,20 +223,31 @@ def test_two_of_three_nodes_return_one_after_the_other():
         no_crash(lab)
 
 
-def test_a_node_with_the_last_version_returns_because_the_upgrade_waits_for_it():
+@pytest.mark.parametrize("is_upgraded_first", [True, False])
+def test_a_node_with_the_last_version_returns_because_the_upgrade_waits_for_it(is_upgraded_first):
+    """The survivor is upgraded before its partner fails, or while it goes on alone."""
     with usual_lab(2) as lab:
         old, survivor = lab.nodes.values()
         for node in old, survivor:
-            node.program, node.environment["OLDER_LEVEL"] = OLDER, "8"
+            node.program, node.environment["OLDER_LEVEL"] = OLDER, str(HIGHEST - 1)
         lab.start(SETTINGS)
-        survivor.stop()
-        survivor.program = lab.leasehold
-        survivor.start()
-        lab.settle()
-        lose(survivor, old)
-        go_on_alone(survivor)
-        assert "node 1" in refusal(survivor, "upgrade", "finish") and survivor.status()["feature_level"] == 8
-        old.start()
-        assert wait_for(lambda: roles(old) == roles(survivor) == {1: "voter", 2: "voter"}, 2 * PATIENCE_S)
-        assert have_stock(lab, 1)
+
+        def upgrade_survivor():
+            survivor.stop()
+            survivor.program = lab.leasehold
+            survivor.start()
+            lab.settle()
+        with asking(lab, lab.add_client("load", "02:00:00:00:dd:45")) as loads:
+            if is_upgraded_first:
+                upgrade_survivor()
+            lose(survivor, old)
+            go_on_alone(survivor)
+            if not is_upgraded_first:
+                upgrade_survivor()
+            assert all_go_on(loads)
+            assert "node 1" in refusal(survivor, "upgrade", "finish") and survivor.status()["feature_level"] == HIGHEST - 1
+            old.start()
+            assert wait_for(lambda: roles(old) == roles(survivor) == {1: "voter", 2: "voter"}, 2 * PATIENCE_S)
+            assert have_stock(lab, 1) and all_go_on(loads)
+        assert is_recorded(old, [load.client for load in loads]) and equal_rows(lab)
         no_crash(lab)

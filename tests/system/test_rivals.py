@@ -93,35 +93,42 @@ def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
         second.start()
         third.start()
         take_in(lab, second, first)
-        assert equal_rows(lab) and address in bound(first) and len(kept(first)) == 2
+        assert equal_rows(lab) and address in bound(first) and len(kept(first)) == 1
         no_crash(lab)
 
 
-def test_two_survivors_that_start_together_wait_for_the_operator():
+def test_of_two_survivors_that_start_together_one_serves_and_the_operator_can_choose_the_other():
     with offline_ca_lab() as lab:
         first, second, third = lab.nodes.values()
         client = begin(lab)
-        address = abandon(lab, first, client.namespace)
-        abandon(lab, second, client.namespace)
+        addresses = {node: abandon(lab, node, client.namespace) for node in (first, second)}
         first.start()
         second.start()
-        assert wait_for(lambda: stands_back(first) and stands_back(second)), (raised(first), raised(second))
+        [loser] = wait_for(lambda: [node for node in addresses if stands_back(node)])
+        [winner] = set(addresses) - {loser}
+        assert NamedClient(lab, client.namespace).get() and winner.is_ready()
         third.start()
         assert wait_for(lambda: is_fenced(third)), third.log_text()[-2000:]
-        assert "stands back for another cluster" in make_survivor(first)
-        assert wait_for(lambda: address in bound(first) and stands_back(second))
-        take_in(lab, first, second)
+        winner.kill(at_once=True)
+        assert "stands back for another cluster" in make_survivor(loser)
+        assert wait_for(lambda: addresses[loser] in bound(loser))
+        winner.start()
+        take_in(lab, loser, winner)
         no_crash(lab)
 
 
-def test_an_old_cluster_that_went_on_serving_is_not_fenced():
+def test_an_old_cluster_that_went_on_serving_for_minutes_is_not_fenced():
     with offline_ca_lab() as lab:
         first, *others = lab.nodes.values()
+        for node in others:
+            faults.make_skipping(lab, node)
         client = begin(lab)
         abandon(lab, first, client.namespace)
         for node in others:
             node.start()
         assert wait_for(lambda: all(node.is_ready() for node in others))
+        for node in others:
+            faults.set_skew(node, 10 * 60000)
         address = NamedClient(lab, client.namespace).get().yiaddr
         with faults.cut_off(lab, first):  # its cable is plugged in late
             others[1].kill()

@@ -174,6 +174,7 @@ static bool find(
     const struct recall_search q = {
         .wish = wish,
         .now = x->proposer.cluster_time(x->proposer.data),
+        .claims_since = h->view.claims_since,
         .part = client_of(x->recalls, h) + (uint64_t)h->now.ms,
         .rank = share.rank,
         .n_ranks = share.n,
@@ -265,7 +266,7 @@ bool exchange_recall(
     const struct recall_wish *wish,
     bool (*admits)(struct exchanges *x))
 {
-    if (!store_may_recall(x->store, wish)) {
+    if (!store_may_recall(x->store, wish, h->view.claims_since)) {
         return false;
     }
 

@@ -368,6 +368,14 @@ TEST(a_lost_log_is_told_only_while_no_quorum_replaces_it)
     assert_string_equal(alerts_with("'majority': true", "'majority': true, 'lacks_log': true"), "");
 }
 
+TEST(the_clients_that_a_returning_node_has_served_are_told)
+{
+    assert_string_equal(
+        alerts_with("'age_ms': 100", "'colliding_clients': 10, 'colliding_s': 1800"),
+        "warning: node 2 has served 10 clients after a recovery had replaced its cluster; other "
+        "clients may have the same addresses\n");
+}
+
 TEST(a_node_that_starts_has_nothing_critical_to_say)
 {
     assert_string_equal(
@@ -706,6 +714,7 @@ int main(void)
         cmocka_unit_test(times_that_wait_for_the_end_of_an_upgrade_are_told),
         cmocka_unit_test(a_node_that_is_cut_off_does_not_say_that_nobody_answers),
         cmocka_unit_test(a_lost_log_is_told_only_while_no_quorum_replaces_it),
+        cmocka_unit_test(the_clients_that_a_returning_node_has_served_are_told),
         cmocka_unit_test(a_node_that_starts_has_nothing_critical_to_say),
         cmocka_unit_test(two_voters_are_told_while_they_are_a_majority),
         cmocka_unit_test(an_interface_of_another_network_is_told_with_the_one_that_fits),

@@ -62,6 +62,13 @@ static struct fence without(struct fence f, uint32_t unheard)
     return f;
 }
 
+/* Gives @f a cluster time. One without is of version 0.8. */
+static struct fence after(int64_t minutes, struct fence f)
+{
+    f.cluster_time.ms = HOUR_MS + minutes * 60000;
+    return f;
+}
+
 static struct peer_hello hello_of(const struct fence *f)
 {
     struct peer_hello hello = { .cluster_id = f->cluster_id, .node = f->node, .incarnation = 999 };
@@ -164,6 +171,40 @@ TEST(an_old_cluster_that_went_on_without_the_survivor_keeps_its_data)
     expect(established(successor), FENCE_GO_ON, established(old), FENCE_REPLACED);
 }
 
+TEST(after_a_power_cut_the_present_data_prevails_whoever_boots_first)
+{
+    const struct fence stale = in_state(without(old, 1), FENCE_SERVING, 240000);
+
+    expect(after(300, successor), FENCE_GO_ON, after(4, stale), FENCE_STAND_BACK);
+    expect(after(1, successor), FENCE_GO_ON, after(4, stale), FENCE_STAND_BACK);
+    expect(after(300, successor), FENCE_GO_ON, after(0, without(old, 1)), FENCE_STAND_BACK);
+    /* The old nodes have served for minutes, or the survivor was abandoned. */
+    expect(after(300, successor), FENCE_STAND_BACK, after(6, established(stale)), FENCE_GO_ON);
+    expect(
+        after(1, serving(successor)), FENCE_STAND_BACK, after(300, without(old, 1)), FENCE_GO_ON);
+}
+
+TEST(of_two_survivors_that_start_together_one_goes_on)
+{
+    expect(after(2, successor), FENCE_GO_ON, after(1, serving(rival)), FENCE_STAND_BACK);
+    expect(after(1, successor), FENCE_STAND_BACK, after(1, rival), FENCE_GO_ON);
+    expect(after(2, successor), FENCE_STAND_BACK, after(1, with_voters(rival, 2)), FENCE_GO_ON);
+}
+
+TEST(a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery)
+{
+    expect(after(9, established(successor)), FENCE_STAND_BACK, after(9, serving(old)), FENCE_GO_ON);
+    expect(after(9, successor), FENCE_STAND_BACK, after(9, serving(old)), FENCE_GO_ON);
+    expect(after(9, established(successor)), FENCE_GO_ON, after(0, old), FENCE_REPLACED);
+}
+
+TEST(a_peer_without_a_cluster_time_is_judged_as_it_judges)
+{
+    expect(after(300, successor), FENCE_STAND_BACK, serving(without(old, 1)), FENCE_GO_ON);
+    expect(after(9, established(successor)), FENCE_GO_ON, established(old), FENCE_REPLACED);
+    expect(after(300, successor), FENCE_STAND_BACK, rival, FENCE_STAND_BACK);
+}
+
 TEST(a_removed_node_fences_nobody)
 {
     struct fence live = old;
@@ -236,6 +277,10 @@ int main(void)
         CASE(of_two_that_start_together_the_smaller_stands_back_or_both),
         CASE(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival),
         CASE(an_old_cluster_that_went_on_without_the_survivor_keeps_its_data),
+        CASE(after_a_power_cut_the_present_data_prevails_whoever_boots_first),
+        CASE(of_two_survivors_that_start_together_one_goes_on),
+        CASE(a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery),
+        CASE(a_peer_without_a_cluster_time_is_judged_as_it_judges),
         CASE(a_removed_node_fences_nobody),
         CASE(a_node_stands_back_until_an_operator_dismisses_it),
         CASE(version_0_4_gets_no_clock_to_compare_and_is_fenced_only_if_it_is_clearly_the_lesser),

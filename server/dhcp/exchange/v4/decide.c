@@ -257,6 +257,7 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
         .is_in_doubt = is_in_doubt,
         .is_just_restored = is_in_doubt && lineage_is_just_restored(x->store),
         .recovered_at = recovered_at,
+        .claims_since = e->head.view.claims_since,
         .classes = e->classes,
         .probed_stamp = exchange4_probed_stamp(x, e, e->request.address),
         .offered = offers_of(x->offers, e->head.key, e->head.now),

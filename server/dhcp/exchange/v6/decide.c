@@ -293,6 +293,7 @@ void exchange6_decide(struct exchanges *x, struct exchange6 *e, struct instant c
     if ((facts.is_alone || facts.is_losing_quorum) && x->ops.reported_prefixes != NULL) {
         facts.reported = x->ops.reported_prefixes(x->ops.data);
     }
+    facts.claims_since = e->head.view.claims_since;
     exchange6_add_doubt(x, &facts);
     exchange6_classify(x, e);
     if (exchange6_registers(e)) {

@@ -49,6 +49,7 @@ struct decide_facts {
     bool is_in_doubt;            /* clients may have leases that a recovery has lost (doubt.h) */
     bool is_just_restored;       /* that is because of a restore */
     struct instant recovered_at; /* cluster time of that recovery */
+    struct instant claims_since; /* see hold_old_claim() */
     struct class_set classes;    /* the client's classes */
     /* The last-change stamp that the lease row of the requested address had when a probe found the
      * address unused, or 0. If the row still has it, a handover is allowed. */

@@ -82,6 +82,7 @@ static void prepare_call(const struct decide_facts *f, struct allocator_call *re
         .wanted = wanted_of(f),
         .now = f->now,
         .is_just_restored = f->is_just_restored,
+        .claims_since = f->claims_since,
         .saves_room = f->saves_room,
         .rank = f->share.rank,
         .n_ranks = f->share.n,

@@ -367,6 +367,8 @@ static struct choice6_request request_for(
         .hint = ia_of(g)->length_hint,
         .may_move = !class_set_is_empty(&a->classes) && !assign6_is_renewal(g) && !g->f->lacks_room,
         .is_just_restored = g->f->is_just_restored,
+        .claims_since = assign6_is_renewal(g) ? (struct instant){ 0 }
+          : g->f->claims_since,
         .is_kept = is_kept,
         .may_take_over = may_take_over,
         .data = g,

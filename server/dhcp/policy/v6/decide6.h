@@ -59,6 +59,7 @@ struct decide6_facts {
     bool is_in_doubt;            /* after a recovery, hosts may have leases that the log lacks */
     bool is_just_restored;       /* that is because of a restore */
     struct instant recovered_at; /* cluster time */
+    struct instant claims_since; /* see hold_old_claim() */
     /* Returns the result of probing for a host at @target, other than the client (doubt6.h). */
     enum holder_state6 (*user_state)(void *data, struct ip6 target);
     /* Returns the result of probing @holder at the address @target. */

@@ -488,6 +488,21 @@ static void check_rivals(struct alerts *a, const struct status *status)
     }
 }
 
+static void check_collisions(struct alerts *a, const struct status *status)
+{
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *m = &status->members.at[i];
+
+        if (m->fresh && m->colliding_clients > 0) {
+            alerts_about(a, m->node, NULL, NULL);
+            alerts_set_number(a, "count", m->colliding_clients);
+            alerts_set_flag(a, "several", m->colliding_clients > 1);
+            alerts_set_span(a, "span", m->colliding_s);
+            alerts_raise(a, ALERT_IS_CLIENTS_MAY_COLLIDE);
+        }
+    }
+}
+
 static void check_networks(struct alerts *a, const struct status *status)
 {
     for (unsigned i = 0; i < status->networks.n; i++) {
@@ -535,6 +550,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     check_paused(a, status);
     check_networks(a, status);
     check_members(a, status, now);
+    check_collisions(a, status);
     for (unsigned i = 0; i < status->hooks.n; i++) {
         alerts_about(a, self, NULL, status->hooks.at[i].hook);
         check_hook(a, &status->hooks.at[i], status->leader, now);

@@ -161,6 +161,8 @@ static struct status_member member_of(
         .backup_saved_ms = (int64_t)p->backup_saved_ms,
         .backup_failed = p->backup_failed,
         .backup_timer = p->profile.has_backup_timer,
+        .colliding_clients = p->collisions.n_clients,
+        .colliding_s = p->collisions.left_s,
         .host = host_of(l, p->node),
         .installation = advice_installation_name(p->profile.installation),
         .https = https_url(l, p),
