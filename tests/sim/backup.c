@@ -118,7 +118,10 @@ static void replay(const struct disk *d, struct store *s)
 }
 
 void backup_recover(
-    struct world *w, unsigned number, void (*inspect)(struct world *w, const struct store *s))
+    struct world *w,
+    unsigned number,
+    bool is_for_now,
+    void (*inspect)(struct world *w, const struct store *s))
 {
     struct node *n = w->nodes[number];
     const struct recluster_survivor survivor = {
@@ -129,6 +132,7 @@ void backup_recover(
         .author = bytes_of_text("ops"),
         .alone_ms = REPLICA_ALONE_MS,
         .lasting_run = node_loans_read(n).run,
+        .is_for_now = is_for_now,
     };
     struct scratch t = { .store = NULL };
 
@@ -167,7 +171,7 @@ void backup_replace_partner(struct world *w, unsigned number)
         }
     }
     w->is_retired[partner] = w->is_replaced[partner] = true;
-    backup_recover(w, number, inspect_nothing);
+    backup_recover(w, number, false, inspect_nothing);
     node_start(w->nodes[number]);
     members_exchange(w, partner);
 }

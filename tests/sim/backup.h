@@ -21,7 +21,10 @@ bool backup_is_pending(void);
 /* Does `leasehold recover` on node @number, which is down, and shows the new cluster to @inspect.
  * IPv4 clients keep the leases that it lacks. */
 void backup_recover(
-    struct world *w, unsigned number, void (*inspect)(struct world *w, const struct store *s));
+    struct world *w,
+    unsigned number,
+    bool is_for_now,
+    void (*inspect)(struct world *w, const struct store *s));
 
 /* Ends the partner of node @number in a pair for good, recovers that node, and adds a new one. */
 void backup_replace_partner(struct world *w, unsigned number);

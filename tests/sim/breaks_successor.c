@@ -46,7 +46,11 @@ struct fence_verdict __wrap_fence_judge(const struct fence *self, const struct p
 
 struct fence_verdict __wrap_fence_judge(const struct fence *self, const struct peer_hello *hello)
 {
-    const struct fence_verdict v = __real_fence_judge(self, hello);
+    struct fence judge = *self;
+
+    judge.cluster_time.ms = is_broken(BREAK_BOOT_DECIDES) ? 0 : self->cluster_time.ms;
+
+    const struct fence_verdict v = __real_fence_judge(&judge, hello);
     const struct lineage_recovery *last = lineage_last(self->lineage);
 
     if (is_broken(BREAK_FENCE_IGNORED)) {

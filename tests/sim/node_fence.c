@@ -1,6 +1,7 @@
 #include "replication/rivals.h"
 #include "sim/breaks.h"
 #include "sim/node_parts.h"
+#include "sim/successor.h"
 
 /* Emulates the part of the peer handshake that fences the nodes of a replaced cluster. */
 
@@ -50,6 +51,9 @@ static void obey(struct world *w, unsigned number, unsigned life)
     if (n->order == FENCE_REPLACED) {
         leave(n, store_cluster_id(n->store));
     } else if (n->order == FENCE_STAND_BACK) {
+        if (successor_must_prevail(number)) {
+            world_fail(w, "node %u has the present data, and stands back", number);
+        }
         world_trace(w, "node %u stands back for node %u", number, n->ordered_by.node);
         restart(n);
         n->dir.fence.rival = n->ordered_by;

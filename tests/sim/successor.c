@@ -27,6 +27,8 @@ enum {
     LONGEST_MS = 330000, /* a round, and the time until its lost leases have ended */
     DIAL_MS = 150,
     REJOIN_MS = 1000,
+    LEAD_MAX_MS = 20000, /* of the old nodes, when all boot after a power cut */
+    MEETING_MS = 5000,
 };
 
 static struct world *world; /* NULL: another scenario is running */
@@ -34,9 +36,10 @@ static struct random chance;
 static int64_t last_round_at;
 static unsigned survivor; /* of the current round */
 static bool is_cut_off;   /* the survivor, until its recovery */
+static bool is_meeting;   /* all nodes have booted after a power cut, and no client has asked */
 static bool is_back[SIM_NODES_MAX + 1], is_wanted[SIM_NODES_MAX + 1];
 static unsigned known_holder[CHECK_ADDRESSES]; /* the client, if the survivor knew its lease */
-static unsigned n_recoveries, n_rivals, n_lost;
+static unsigned n_recoveries, n_for_now, n_power_cuts, n_rivals, n_lost;
 
 static int64_t between(int64_t least, int64_t most)
 {
@@ -175,6 +178,41 @@ static void reboot_apart(struct world *w, unsigned a, unsigned b)
     }
 }
 
+static void end_meeting(struct world *w, unsigned a, unsigned b)
+{
+    (void)a;
+    (void)b;
+    is_meeting = false;
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        w->lan_cut[i] = false;
+        is_wanted[i] = i != survivor;
+    }
+}
+
+static void boot(struct world *w, unsigned number, unsigned unused)
+{
+    (void)unused;
+    start(w, number);
+}
+
+/* The site loses power while the old nodes are off, and then all boot in any order. */
+static void cut_power(struct world *w, unsigned a, unsigned b)
+{
+    world_trace(w, "the site loses power");
+    stop(w, survivor);
+    is_meeting = true;
+    n_power_cuts++;
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        stop(w, i);
+        w->lan_cut[i] = true;
+        for (unsigned k = 1; k <= w->n_nodes; k++) {
+            reconnect(w, i, k);
+        }
+        world_after(w, between(1, i == survivor ? LEAD_MAX_MS : LEAD_MAX_MS / 4), boot, i, 0);
+    }
+    world_after(w, LEAD_MAX_MS + MEETING_MS, end_meeting, a, b);
+}
+
 static void plan_returns(struct world *w, bool is_last)
 {
     const bool is_together = random_chance(&chance, 600) || needs_old_quorum();
@@ -220,6 +258,10 @@ static void recover(struct world *w, unsigned a, unsigned b)
     const int64_t round_ms = ROUND_MS + between(0, ROUND_MS);
     const bool is_last = w->queue.now + round_ms >= last_round_at;
     const bool was_left_out = w->is_replaced[survivor];
+    /* By the seed, so that the course of the other stories does not depend on these choices. */
+    const bool is_for_now = (w->seed + n_recoveries) % 2 == 0;
+    const bool cuts_power = n_recoveries == 0 && (is_broken(BREAK_BOOT_DECIDES) ||
+                                                  (w->seed % 4 == 0 && !needs_old_quorum()));
 
     world_trace(w, "the operator recovers node %u", survivor);
     for (unsigned i = 1; i <= w->n_nodes; i++) {
@@ -234,19 +276,24 @@ static void recover(struct world *w, unsigned a, unsigned b)
         w,
         survivor,
         was_left_out && (w->seed % 4 != 0 || is_broken(BREAK_LATER_CLOCK_WINS)) ? -RUN_MS : 0);
-    backup_recover(w, survivor, note_leases);
+    backup_recover(w, survivor, is_for_now, note_leases);
     machine_set_wall(w, survivor, 0);
     w->nodes[survivor]->dir.fence = (struct fence_memory){ .left = 0 };
     w->nodes[survivor]->is_just_recovered = true;
     start(w, survivor);
-    if (random_chance(&chance, 400) || needs_long_window()) {
+    if (!cuts_power && (random_chance(&chance, 400) || needs_long_window())) {
         w->lan_cut[survivor] = true; /* clients then rely on their last ACK */
         world_after(
             w, needs_long_window() ? round_ms - 1 : between(1, round_ms - 1), plug_in, survivor, 0);
     }
     n_recoveries++;
+    n_for_now += is_for_now;
     is_cut_off = false;
-    plan_returns(w, is_last);
+    if (cuts_power) {
+        world_after(w, between(1, LEAD_MAX_MS), cut_power, 0, 0);
+    } else {
+        plan_returns(w, is_last);
+    }
     if (!is_last) {
         world_after(w, round_ms, begin_round, a, b);
     }
@@ -332,6 +379,11 @@ void successor_check_entry(const struct store *s)
     }
 }
 
+bool successor_must_prevail(unsigned number)
+{
+    return world != NULL && is_meeting && number == survivor;
+}
+
 bool successor_may_miss_entries(void)
 {
     for (unsigned i = 1; world != NULL && i <= world->n_nodes; i++) {
@@ -346,8 +398,8 @@ void successor_begin(struct world *w)
 {
     world = w;
     chance = random_of(w->seed ^ UINT64_C(0x7375636365737372));
-    survivor = n_recoveries = n_rivals = n_lost = 0;
-    is_cut_off = false;
+    survivor = n_recoveries = n_for_now = n_power_cuts = n_rivals = n_lost = 0;
+    is_cut_off = is_meeting = false;
     memset(known_holder, 0, sizeof known_holder);
     w->has_fences = true;
     w->detects_no_conflicts = random_chance(&chance, 500);
@@ -374,10 +426,13 @@ void successor_report(void)
 {
     if (world != NULL) {
         (void)printf(
-            "seed %llu: %u recoveries, %u of a replaced node, %u lost leases in use\n",
+            "seed %llu: %u recoveries, %u for now, %u of a replaced node, %u power cuts, "
+            "%u lost leases in use\n",
             (unsigned long long)world->seed,
             n_recoveries,
+            n_for_now,
             n_rivals,
+            n_power_cuts,
             n_lost);
     }
     world = NULL;

@@ -9,6 +9,7 @@ import re
 import threading
 
 import asker
+from alerts import raised
 from lab import PATIENCE_S, wait_for
 from site_hosts import BRIEF_S, REFUSED, key_of
 from site_labs import LEASE_S, PHONE_SERVER, ZONE
@@ -212,6 +213,13 @@ class Judge:
         kind = "a reserved host lacks its address, and nobody says why"
         if kind not in self.faults and not wait_for(is_told):
             self.fault(kind, f"{host} instead of {host.reserved}")
+
+    def check_collisions_told(self, node, served):
+        """@served have their addresses from a node that counted as off."""
+        def is_told():
+            return any(kind == "clients-may-collide" for kind, _ in raised(node))
+        if (not wait_for(is_told)) if served else is_told():
+            self.fault("the owner is not told whom an old node has served", f"{served}, and the alerts are {raised(node)}")
 
     def leased(self):
         return [host for host in self.hosts if host.lease and host not in self.stranded]

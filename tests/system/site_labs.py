@@ -12,10 +12,12 @@ import subprocess
 import time
 
 import faults
+import for_now
 import settling
+from alerts import raised
 from conftest import name_host
 from first_start import Visitor, last_link, uploads
-from lab import DHCRELAY, LAN, LAN6, wait_for
+from lab import DHCRELAY, LAN, LAN6, PATIENCE_S, wait_for
 from site_hosts import Segment
 from usual import ANSWERS, UsualLab
 
@@ -104,6 +106,7 @@ class Site(UsualLab):
         self.manual, self.features, self.skipped_s = manual, features, 0
         self.cuts, self.blocked = set(), set()  # pairs of nodes, and nodes
         self.has_relay = True
+        self.survivor = None  # it goes on alone, and the others have old data
 
     def close(self):
         for segment in self.segments.values():
@@ -195,6 +198,8 @@ class Site(UsualLab):
         return [other for other in self.awake() if self.reach(node, other)]
 
     def should_have_quorum(self, node):
+        if self.survivor:
+            return node is self.survivor and node.is_running()
         return node.is_running() and 2 * len(self.side_of(node)) > len(self.nodes)
 
     def is_in_touch(self, node):
@@ -234,6 +239,21 @@ class Site(UsualLab):
         self.set_ports({"lan": node.ports["lan"]}, is_on and node not in self.blocked)
         if is_on and not node.is_running():
             node.start()
+
+    def go_on_alone(self, node):
+        for_now.go_on_alone(node)
+        self.survivor = node
+        assert wait_for(node.is_ready), node.log_text()[-3000:]
+
+    def take_old_nodes_in(self):
+        """They rejoin by themselves, unless they have been a cluster meanwhile. The owner then does what the alert says."""
+        def is_whole():
+            for kind, number in raised(self.survivor):
+                if kind == "node-stands-back":
+                    self.survivor.ctl("node", "rejoin", str(number), check=False)
+            return for_now.roles(self.survivor) == dict.fromkeys(self.nodes, "voter")
+        assert wait_for(is_whole, 2 * PATIENCE_S, 0.5), f"the node with the present data has {raised(self.survivor)}"
+        self.survivor = None
 
     def block(self, node, is_blocked):
         (self.blocked.add if is_blocked else self.blocked.discard)(node)

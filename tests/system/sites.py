@@ -32,9 +32,10 @@ from site_labs import SITES, built  # noqa: E402
 MINUTE_S = 60
 FEATURES = ("backup", "virtual IP", "classes", "IPv6", "names", "fixed addresses", "later network")
 CHOICES = {"routers": ("own gateways", "time server"), "campus": ("witness", "relay to the virtual IP", "time server")}
-FAILURES = {"routers": ("kill", "power cut", "cut off", "blocked port", "both in turn", "power cut of the site"),
+FAILURES = {"routers": ("kill", "power cut", "cut off", "blocked port", "both in turn", "power cut of the site",
+                        "off for now"),
             "campus": ("kill", "power cut", "cut off", "one line cut", "blocked port", "two down", "long outage",
-                       "two down with the relay", "power cut of the site")}
+                       "two down with the relay", "power cut of the site", "off for now")}
 PARTNER_WAIT_S = 45
 
 
@@ -58,7 +59,7 @@ class Story:
     def reserve(self, host, *words):
         where = ("--address",) if host.family == 4 else (
             "--network", host.segment.name, "--prefix" if host.is_router else "--address6")
-        self.site.nodes[1].ctl("reservation", "add", *where, host.reserved, *words, "--edit-settings")
+        (self.site.survivor or self.site.nodes[1]).ctl("reservation", "add", *where, host.reserved, *words, "--edit-settings")
 
     def add_reserved(self, network):
         addresses = (f"{self.site.segments[network].prefix}.{last}" for last in itertools.count(10))
@@ -209,11 +210,39 @@ class Story:
             self.lasts(5, 45)
         self.boot(last)
 
+    def fail_for_now(self):
+        """The owner lets the last server go on alone. Later the whole site loses power, and boots in any order."""
+        site, judge, survivor = self.site, self.judge, self.draw.choice(self.site.servers())
+        old = [node for node in site.nodes.values() if node is not survivor]
+        for node in old:
+            self.does(f"node {node.number} loses power", site.power, node, False)
+        self.lasts(10)
+        self.does(f"node {survivor.number} goes on alone", site.go_on_alone, survivor)
+        host = self.add(Host4, "staff", "printer", reserved=f"{site.segments['staff'].prefix}.30")
+        self.reserve(host, "--hw-address", host.mac.hex(":"))
+        self.lasts(70, 150)
+        judge.all_act([self.add(Host4, "staff", "guest") for _ in range(25)])
+        self.send_guests_home()
+        self.does(f"node {survivor.number} loses power", site.power, survivor, False)
+        first = self.draw.sample(old, self.draw.choice((0, len(old), len(old))))
+        for node in first:
+            self.boot(node)
+        assert len(first) < 2 or wait_for(lambda: any(node.is_ready() for node in first)), "two old nodes have a quorum"
+        served = [guest for guest in self.welcome(4) if guest.lease] if first and len(old) == 1 else []
+        self.send_guests_home()
+        judge.stranded.update(served)
+        for node in [survivor, *(node for node in old if node not in first)]:
+            self.boot(node)
+        self.does("the old nodes rejoin", site.take_old_nodes_in)
+        judge.check_collisions_told(survivor, served)
+
     def fail(self, kind):
         self.judge.note(f"==== {kind}")
         self.site.settle()
         if kind == "power cut of the site":
             self.fail_site()
+        elif kind == "off for now":
+            self.fail_for_now()
         elif kind == "both in turn":
             self.fail_in_turn()
         elif kind in ("two down", "long outage", "two down with the relay"):
