@@ -273,10 +273,13 @@ static void check_held(
         const struct client6 *c = &l.client;
         const struct client_identity client = client6_identity(c);
 
-        if (is_obstacle(&l.period, g->now) && !client_identity6_matches(&client, r) &&
-            !is_of_former_host(g, &l, p)) {
-            v->fault = RESERVATION_ADDRESS_LEASED;
-            v->is_of_ipv6 = true;
+        if (!is_obstacle(&l.period, g->now) || client_identity6_matches(&client, r)) {
+            continue;
+        }
+        v->fault = is_of_former_host(g, &l, p) ? RESERVATION_FITS : RESERVATION_ADDRESS_LEASED;
+        if (v->fault != RESERVATION_FITS ||
+            (!v->takes_lease && instant_before(g->now, l.expires_at))) {
+            v->takes_lease = v->is_of_ipv6 = true;
             v->what6 = l.prefix;
             v->lease = (struct lease){ .client_key = c->duid, .hw_address = c->hw_address };
             v->lease.held_until = l.held_until;
@@ -326,9 +329,12 @@ struct reservation_verdict reservation_check_leases(
     struct reservation_verdict v = { .fault = RESERVATION_FITS };
 
     if (lease_table_find(leases, row->value.address, &v.lease) &&
-        is_obstacle(&v.lease.period, context->now) && !is_of_client(&v.lease, &row->value, level) &&
-        !(level >= LEVEL_OF_HOST_REPLACED && hand_over_is_possible(map, &v.lease, context->now))) {
-        v.fault = RESERVATION_ADDRESS_LEASED;
+        is_obstacle(&v.lease.period, context->now) && !is_of_client(&v.lease, &row->value, level)) {
+        const bool may_take =
+            level >= LEVEL_OF_HOST_REPLACED && hand_over_is_possible(map, &v.lease, context->now);
+
+        v.fault = may_take ? RESERVATION_FITS : RESERVATION_ADDRESS_LEASED;
+        v.takes_lease = instant_before(context->now, v.lease.expires_at);
     }
     if (v.fault == RESERVATION_FITS && reservation_has_ipv6(&row->value)) {
         struct lease6_context at_level = *context;

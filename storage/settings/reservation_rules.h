@@ -28,6 +28,7 @@ struct reservation_verdict {
     uint64_t other_id;    /* 0: `other` is in the settings */
     struct lease lease;   /* for IPv6, only hw_address, held_until, and the DUID as client_key */
     bool is_of_ipv6;      /* the conflict is in IPv6 */
+    bool takes_lease;     /* if it fits: `lease` is of its former host, and still runs */
     struct prefix6 what6; /* the contested IPv6 address or prefix */
     char text[RESERVATION_TEXT_MAX];
 };

@@ -87,6 +87,19 @@ def test_a_command_reserves_an_address_and_a_prefix(lab, cable):
     becomes(lab, "select count(*) from reserved6", [(3,)])
 
 
+def test_a_change_names_the_running_lease_whose_address_it_takes(lab, cable):
+    def change(duid):
+        reservation = {"address6": ["::112"], "network": "lan", "duid": duid}
+        return ask(lab, "PUT", "/v1/reservations/fd77::112", reservation).get("note", "")
+    old = Client6(cable)
+    lab.nodes[1].ctl("reservation", "add", "--duid", old.duid.hex(":"), "--address6", "::112", "--network", "lan")
+    assert "lease" not in change("000402") + change(old.duid.hex(":"))
+    assert "fd77::112" in old.obtain(ia_na(1)).addresses
+    assert "lease" not in change(old.duid.hex(":"))
+    assert f"client {old.hw_address} still has a lease of 2001:db8:77::112" in change("000402")
+    lab.nodes[1].ctl("reservation", "remove", "fd77::112")
+
+
 def test_what_is_reserved_or_held_is_refused_with_the_reason(lab, cable):
     holder = Client6(cable)
     [prefix] = holder.obtain(ia_pd(1)).prefixes

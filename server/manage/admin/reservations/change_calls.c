@@ -113,7 +113,43 @@ static bool waits_for_node(const struct admin_sources *sources, const struct res
     return exchanges_hold_waits(sources->exchanges, &view, &row.period);
 }
 
-static const char *note_of(const struct trial *t, const struct operator_reservation *row)
+static bool is_of_other_mac(const struct reservation *r, unsigned n, const struct lease *l)
+{
+    while (n > 0 && !bytes_equal(bytes_slice(r->other_macs[n - 1], 1, SIZE_MAX), l->hw_address)) {
+        n--;
+    }
+    return n > 0;
+}
+
+/* Names the running lease whose address @row takes, or returns NULL. The new host gets the address
+ * if the old one answers no probe, and a host with a firewall never does. */
+static const char *note_of_handover(
+    const struct trial *t,
+    const struct operator_reservation *row,
+    const struct lease6_context *context)
+{
+    const struct store *s = t->sources->store;
+    const struct reservation_verdict v =
+        reservation_check_leases(context, store_leases(s), row, store_level(s));
+    const struct lease *l = &v.lease;
+    char address[PREFIX6_TEXT_MAX], key[64];
+
+    if (v.fault != RESERVATION_FITS || !v.takes_lease ||
+        is_of_other_mac(&row->value, row->value.n_other_macs, l)) {
+        return NULL;
+    }
+    return bulk_sentence(
+        &t->call->arena,
+        "client %s still has a lease of %s; disconnect or restart it before the new one asks, or "
+        "both may use the address",
+        bytes_format_hex(l->hw_address.n > 0 ? l->hw_address : l->client_key, ':', key, sizeof key),
+        v.is_of_ipv6 ? prefix6_format_short(v.what6, address) : ip4_format(l->address, address));
+}
+
+static const char *note_of(
+    const struct trial *t,
+    const struct operator_reservation *row,
+    const struct lease6_context *context)
 {
     const struct network *network = operator_reservation_network(t->map, row);
     char text[NAMES_NOTE_MAX];
@@ -126,17 +162,12 @@ static const char *note_of(const struct trial *t, const struct operator_reservat
         return "the host does not get this address yet, because an unreachable node may give it "
                "to another client; see `leasehold status`";
     }
-    return names_note_of_reservation(t->map, network, &row->value, text)
-               ? bulk_sentence(&t->call->arena, "%s", text)
-               : NULL;
-}
 
-static bool is_of_other_mac(const struct reservation *r, unsigned n, const struct lease *l)
-{
-    while (n > 0 && !bytes_equal(bytes_slice(r->other_macs[n - 1], 1, SIZE_MAX), l->hw_address)) {
-        n--;
-    }
-    return n > 0;
+    const char *handover = note_of_handover(t, row, context);
+
+    return handover == NULL && names_note_of_reservation(t->map, network, &row->value, text)
+               ? bulk_sentence(&t->call->arena, "%s", text)
+               : handover;
 }
 
 static const char *explain_rival(
@@ -235,7 +266,7 @@ static void add_rows(struct trial *t, struct draft *d, const struct lease6_conte
         t->call->arena.is_exhausted = true;
         return;
     }
-    d->asked.note = value.encoded.n > 0 ? note_of(t, &fresh) : NULL;
+    d->asked.note = value.encoded.n > 0 ? note_of(t, &fresh, context) : NULL;
     if (!d->is_skipped && d->change.expected_version != 0) {
         *add_row(t, d) = (struct operator_reservation){ .id = d->change.id,
                                                         .version = d->change.expected_version };

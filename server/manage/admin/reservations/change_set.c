@@ -186,7 +186,9 @@ static bool report(const struct run *r)
         c->detail = c->detail == NULL ? NULL : bulk_sentence(set->arena, "%s", c->detail);
         c->note = c->note == NULL ? NULL : bulk_sentence(set->arena, "%s", c->note);
         if (c->value != NULL && c->value->note != NULL) {
-            c->note = c->value->note;
+            c->note = c->note == NULL
+                          ? c->value->note
+                          : bulk_sentence(set->arena, "%s; also, %s", c->value->note, c->note);
         }
         set->n_refused += c->outcome != OUTCOME_DONE;
     }
@@ -452,14 +454,16 @@ static json_t *result_of(const struct run *r, const struct call *call)
     }
     (void)json_object_update_new(result, more);
     if (r->drafts->n == 1 && r->set->settings.n == 0) {
-        (void)json_object_update_new(
-            result,
-            json_pack(
-                "{s:o, s:s*}",
-                "id",
-                reservation_id_json(r->drafts->at->asked.new_id),
+        const char *note = r->set->changes[r->drafts->at->origin].note;
+        const char *of_file = json_string_value(json_object_get(result, "note"));
+
+        (void)json_object_set_new(result, "id", reservation_id_json(r->drafts->at->asked.new_id));
+        if (note != NULL) {
+            (void)json_object_set_new(
+                result,
                 "note",
-                r->set->changes[r->drafts->at->origin].note));
+                of_file == NULL ? json_string(note) : json_sprintf("%s; also, %s", note, of_file));
+        }
     }
     return result;
 }
