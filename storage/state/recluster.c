@@ -457,6 +457,11 @@ static int record_request(struct store *s, const struct recluster_survivor *surv
     audit_add_text(&fields, "author", survivor->author);
     strbuf_printf(&fields, " requested=%s", instant_format(survivor->wall, time));
     strbuf_printf(&fields, "%s", survivor->is_for_now ? " for-now=yes" : "");
+    if (survivor->is_for_now && s->lineage.n_nodes == 2) {
+        const struct former_node *both = s->lineage.nodes;
+
+        strbuf_printf(&fields, " peer=%u", both[both[0].node == survivor->node].node);
+    }
 
     const int r = state_put_event(
         s,

@@ -93,13 +93,13 @@ def test_with_two_nodes_dead_the_link_of_the_message_leads_by_password_to_who_is
     assert "get no address from node 3" in messages()[0].text
     visit(browser, link)
     browser.sign_in("boss", PASSWORD)
-    browser.sees("Seen by node 3", "Signed in as boss", "You cannot edit")
+    browser.sees("Seen by node 3", "Signed in as boss", "To edit here")
     browser.sees("New clients get no address from node 3; leases last until")
     assert browser.driver.current_url == link
     browser.looks_right("outage")
 
     browser.go("accounts")
-    browser.sees("These people can sign in", "You cannot edit")
+    browser.sees("These people can sign in", "To edit here")
     browser.misses("Add an account", "Change password")
     cluster.start(1, 2)
     browser.sees("Add an account", "Change password")

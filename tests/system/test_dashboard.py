@@ -322,7 +322,8 @@ def test_a_page_that_is_too_wide_or_too_faint_is_noticed(page, style, value, tol
 def test_the_page_shows_the_way_when_its_node_is_gone(lab, page):
     page.go("home")
     lab.nodes[1].kill()
-    page.sees("This node does not answer.", "as it was", "This node is unreachable")
+    page.sees("Node 1 does not answer.", "This node is unreachable")
+    page.misses("as it was", "show the same")
     page.looks_right("gone")
     page.press("Continue at node 2")
     page.until(lambda: page.driver.current_url.startswith(lab.nodes[2].url))

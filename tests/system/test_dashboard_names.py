@@ -262,7 +262,7 @@ def test_without_quorum_the_names_are_shown_and_no_change_is_offered(lab, page):
     page.enter(lab.node, "admin", "names?search=host149")
     page.until(lambda: page.named("Remove"))
     lab.kill(lab.nodes[2], lab.nodes[3])
-    page.sees("You cannot edit here until more nodes are back.")
+    page.sees("To edit here, bring more nodes back")
     page.until(lambda: not page.named("Remove"))
     page.press("Test again")
     page.sees("1 of 3 nodes answer.")

@@ -13,6 +13,7 @@ import pytest
 
 import faults
 from alerts import raised
+from api_socket import call, get
 from conftest import equal_rows, no_crash, usual_lab
 from for_now import WireWatch, assert_whole, go_on_alone, roles
 from lab import LAN, PATIENCE_S, wait_for
@@ -214,7 +215,12 @@ def test_two_of_three_nodes_return_one_after_the_other():
         assert equal_rows(lab)
         lose(survivor, first, third)
         assert STEP in " ".join(survivor.ctl("status", check=False).split())
+        assert wait_for(lambda: get(survivor, "/v1/recovery")["obstacle"] is None, 2 * PATIENCE_S)
+        for off, status, why in (("1", 409, "node 3 is unreachable too"), ("1,2,3", 409, "node 2 is no unreachable voter"),
+                                 ("1,3,4", 409, "no member"), ("1,", 400, "like 2,3"), ("4294967297,3", 400, "like 2,3")):
+            assert why in call(survivor, "POST", "/v1/recovery", {"others_are_off": True, "off": off}, status)["detail"]
         go_on_alone(survivor)
+        assert wait_for(lambda: "confirmed that the other nodes are off. What" in str(get(survivor, "/v1/activity")))
         third.start()
         assert wait_for(lambda: roles(survivor) == {2: "voter", 3: "voter"}, 2 * PATIENCE_S)
         first.start()

@@ -9,6 +9,7 @@ import socket
 import time
 
 import faults
+from accessibility import fetch_axe, violations
 from browser import Browser, Keys
 from conftest import name_host, no_crash, usual_lab
 from first_start import PASSWORD
@@ -56,16 +57,30 @@ def go_on_without_it(owner, survivor):
     owner.forget_session()
     owner.open(survivor, "home")
     owner.sign_in("admin", PASSWORD)
-    owner.click("gw-a is off for now")
+    owner.go("cluster")
+    owner.until(lambda: [b.text for b in owner.driver.find_elements("css selector", "main button")]
+                == ["gw-a is off", "Enter its new address"])
+    owner.looks_right("for-now-cluster")
+    assert violations(owner) == []
+    owner.go("home")
+    owner.click("gw-a is off")
     owner.sees("Be sure that gw-a is switched off, and not only cut off", "rejoins by itself")
     owner.looks_right("for-now-question")
-    owner.click("Go on without gw-a")
+    assert violations(owner) == []
+    owner.click("Yes, it is off")
     owner.sees("This node has restarted.")
     owner.sign_in("admin", PASSWORD)
-    owner.sees("This node goes on alone")
-    owner.click("Close")
-    owner.sees("gw-b goes on alone", "gw-a is off for now")
-    assert not owner.named("gw-a is off for now", "button")
+    owner.sees("This node accepts changes again.")
+    owner.go("activity")
+    owner.sees("admin confirmed that gw-a is off.")
+    owner.misses("recovery", "new cluster")
+    owner.looks_right("for-now-activity")
+    owner.go("cluster")
+    owner.sees("Replace gw-a", "Remove gw-a")
+    owner.misses("If a server is left alone", "works alone")
+    owner.go("home")
+    owner.sees("gw-b has taken over", "gw-a is off")
+    assert not owner.named("gw-a is off", "button") and not owner.named("Replace gw-a", "button")
     owner.looks_right("for-now-home")
 
 
@@ -75,6 +90,14 @@ def move_printer(owner, address):
     owner.field("Address").send_keys(Keys.CONTROL, "a", Keys.NULL, address)
     owner.click("Change")
     owner.sees("The reservation is changed.")
+
+
+def replace_printer(owner, address):
+    owner.go(f"machine/{PRINTER}")
+    owner.click("Change")
+    owner.field("MAC").send_keys(Keys.CONTROL, "a", Keys.NULL, "02:00:00:00:05:02")
+    owner.click("Change")
+    owner.sees(f"Client {PRINTER} still has a lease of {address}; disconnect or restart it")
 
 
 def fill_pool_a_day_later(lab, wire, desk):
@@ -98,6 +121,7 @@ def return_behind_blocked_port(lab, node):
 
 
 def test_one_button_and_a_return_after_a_day():
+    fetch_axe()
     with usual_lab(2) as lab:
         set_up(lab)
         gw_a, gw_b = lab.nodes.values()
@@ -122,4 +146,7 @@ def test_one_button_and_a_return_after_a_day():
                     guest.close()
                 wire.leases.clear()
                 assert_whole(lab)
+            owner.open(gw_b, "home")
+            owner.sign_in("admin", PASSWORD)
+            replace_printer(owner, address)
         no_crash(lab)

@@ -17,6 +17,11 @@ window.isStarting = true;
 window.fetch = (path, how) => real(path, how).then(async (answer) => !path.includes("/status") || !answer.ok || !isStarting
   ? answer : Response.json({ ...await answer.json(), starting: true }));
 """
+SEEM_DAMAGED = """
+const real = fetch;
+window.fetch = (path, how) => real(path, how).then(async (answer) => !path.includes("/status") || !answer.ok ? answer
+  : answer.json().then((status) => Response.json({ ...status, outage: { ...status.outage, may_go_on: false } })));
+"""
 
 
 def only_admin_has(browser, node, *labels):
@@ -107,14 +112,20 @@ def test_two_of_three_nodes_die_and_one_returns():
 
             assert wait_for(lambda: any(spare["left"] for spare in status(third).get("spares", [])))
             third.sh(KILL)
-            only_admin_has(browser, node, "Declare node 3 off", "Replace node 3", "Remove node 3")
-            browser.until(lambda: not browser.named("Recover this node") and not browser.named("Replace node 2"))
-            do_twice(browser, "Declare node 3 off", "It is off", "may get the same address", "Node 3 is declared off.")
-            browser.misses("Declare node 3 off")
+            only_admin_has(browser, node, "Node 3 is off")
+            browser.until(lambda: not any(map(browser.named, ("Recover this node", "Replace node 2", "Replace node 3",
+                                                              "Remove node 3"))))
+            do_twice(browser, "Node 3 is off", "Yes, it is off", "the same address", "You have confirmed that node 3 is off.")
+            only_admin_has(browser, node, "Replace node 3", "Remove node 3")
+            assert not browser.named("Node 3 is off", "button")
 
             second.sh(KILL)
-            only_admin_has(browser, node, "Recover this node")
-            assert not browser.named("Remove node 2")
+            only_admin_has(browser, node, "The others are off")
+            assert not browser.named("Remove node 2") and not browser.named("Recover this node")
+            browser.click("The others are off")
+            browser.sees("Are node 2 and node 3 switched off?")
+            browser.click("Cancel")
+            browser.driver.execute_script(SEEM_DAMAGED)  # only such a node offers the plain recovery
             recover_despite_a_kill(browser, node, first)
             assert client.reboot().yiaddr == address
 
@@ -128,7 +139,7 @@ def test_two_of_three_nodes_die_and_one_returns():
             assert client.reboot().yiaddr == address
 
             browser.go("activity")
-            browser.sees(*(f"admin {deed}" for deed in ("declared that node 3 is off", "requested the recovery", "added node 2",
+            browser.sees(*(f"admin {deed}" for deed in ("confirmed that node 3 is off", "requested the recovery", "added node 2",
                                                         "removed node 3")))
             assert not browser.complaints()
         assert_cluster({1: first, 2: second})

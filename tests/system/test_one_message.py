@@ -105,12 +105,12 @@ def test_a_pair_has_a_full_disk_and_then_a_dead_router():
 
             lab.nodes[2].kill()
             title, step = "Node 2 is down: node 1 keeps serving clients", r"Bring node 2 \(\S+\) back\.$"
-            shows_one(page, "router", "Node 2 is unreachable", r"All clients are served\. You cannot edit", step,
-                      "Node 2 is off for now", "Node 2 is down")
+            shows_one(page, "router", "Node 2 is unreachable", r"All clients are served\. To edit, bring node 2 back", step,
+                      "Node 2 is off", "Node 2 is down")
             for number in range(spares_of(node)):
                 with client(lab, desk, number) as guest:
                     assert guest.obtain()
-            whole = shows_one(page, "spares", title, ".* But new ones in lan get no address", step, "Node 2 is off for now",
+            whole = shows_one(page, "spares", title, ".* But new ones in lan get no address", step, "Node 2 is off",
                               "Node 2 is down")
         assert "Node 2 is unreachable" in whole and "Node 1 has no free address left in lan" in whole
         assert [(a["kind"], a["follows"]) for a in node.status()["alerts"]] == [
@@ -128,16 +128,16 @@ def test_three_nodes_lose_one_and_then_quorum():
         with phone_at(lab) as page:
             lab.nodes[3].kill()
             shows_one(page, "node", "Node 3 is unreachable", "Clients in lan are served",
-                      r"Check that node 3 \(\S+\) is on", "Replace node 3", "Node 3 is down")
+                      r"Check that node 3 \(\S+\) is on", "Node 3 is off", "Node 3 is down")
             lab.nodes[2].kill()
             lab.nodes[1].wait_until(lambda status: status["outage"]["leases"] > 0)
             whole = shows_one(page, "quorum", "Nodes 2 and 3 are unreachable: node 1 keeps serving clients",
                               "Clients are served for now; leases last until",
-                              r"Bring node 2 \(\S+\) and node 3 \(\S+\) back", "The others are off for now",
+                              r"Bring node 2 \(\S+\) and node 3 \(\S+\) back", "The others are off",
                               "Nodes 2 and 3 are unreachable")
         end = datetime.datetime.fromtimestamp(lab.nodes[1].status()["outage"]["first_loss_ms"] / 1000, ZONE)
         assert re.search(rf"leases last until (\d+ \w+( \d+)?, )?{end:%H:%M}\.", whole) and f"{end:%H:%M})" in whole, (end, whole)
-        assert "serve all clients alone: press \u201cRecover this node\u201d under Cluster." in whole
+        assert "press \u201cThe others are off\u201d under Cluster." in whole and "Recover this node" not in whole
         no_crash(lab, killed=(2, 3))
 
 

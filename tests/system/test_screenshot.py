@@ -207,8 +207,8 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             sign_in(page, backup)
             main.kill()
             first.kill()
-            page.sees("gw-b has taken over\nAll clients are served. You cannot edit until gw-a is back.")
-            page.sees("To edit meanwhile, confirm that\ngw-a is off for now", "More become free when gw-a is back.")
+            page.sees("gw-b has taken over\nAll clients are served. To edit, bring gw-a back, or confirm that it is off.")
+            page.sees("To edit meanwhile, confirm that\ngw-a is off", "More become free when gw-a is back.")
             has_rows(page, "gw-a main Unreachable", "phones .* gw-b: answers .*")
             assert page.driver.execute_script(READY) == []
             is_calm_and_plain(page)

@@ -84,7 +84,7 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
             assert RawClient(lab, desk).obtain()
             for name in ("home", "cluster"):
                 page.go(name)
-                page.unfold("Node 1 is unreachable", "You cannot edit until node 1 is back.",
+                page.unfold("Node 1 is unreachable", "To edit, bring node 1 back, or confirm that it is off.",
                             "Free addresses left for new clients: 1 in lan")
                 page.looks_right(f"two-alone-{name}")
             assert not page.complaints()
@@ -141,10 +141,10 @@ def test_released_addresses_wait_for_a_dead_node_and_an_operator_declares_it_off
             page.enter(first, "admin", "cluster")
             page.sees("1 unused address waits for node 3.")  # with no end, like the imported leases
             page.looks_right("price")
-            page.click("Declare node 3 off")
-            page.click("It is off")
+            page.click("Node 3 is off")
+            page.click("Yes, it is off")
             page.sees("4 unused addresses wait for node 3 until")  # with its spares
-        assert wait_for(lambda: "declared that node 3 is off" in first.ctl("events", "--audit", "--json"))
+        assert wait_for(lambda: "confirmed that node 3 is off" in first.ctl("events", "--audit", "--json"))
         said = first.ctl("status")
         assert "unused addresses that wait for node 3: 4, until" in said and "leasehold node off" not in said
         no_crash(lab, killed=(3,))

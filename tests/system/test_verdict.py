@@ -108,10 +108,10 @@ def test_the_page_notices_a_host_that_does_not_even_refuse(lab, page):
     page.until(lambda: page.driver.execute_script("return window.isPatient"))
     lab.nodes[1].process.send_signal(signal.SIGSTOP)
     try:
-        page.sees("This node does not answer.", "This node is unreachable")
+        page.sees("Node 1 does not answer.", "This node is unreachable")
     finally:
         lab.nodes[1].process.send_signal(signal.SIGCONT)
-    page.misses("This node does not answer.")
+    page.misses("Node 1 does not answer.")
 
 
 def test_the_outage_and_the_recovery(lab, page):
@@ -136,7 +136,7 @@ def test_the_outage_and_the_recovery(lab, page):
     page.looks_right("survivor")
     assert wait_for(lambda: any(at >= failed for at in times_of(node, "quorum-lost")))
     page.go("activity")
-    page.sees("Node 1 reaches too few nodes to accept changes.", "You cannot edit here until more nodes are back.")
+    page.sees("Node 1 reaches too few nodes to accept changes.", "To edit here, bring more nodes back")
     for place, button in CHANGES.items():
         page.go(place)
         page.misses(button, "This page cannot be shown")

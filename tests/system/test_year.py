@@ -74,15 +74,17 @@ def replace_router(owner, machine, loads, newcomer):
     """The new router has the address of the dead one."""
     owner.go("home")
     machine.sh(f"{KILL}; {WIPE}")
-    owner.sees("Node 2 is off for now")
+    owner.sees("Node 2 is off")
     assert all_go_on(loads) and newcomer.obtain().type == ACK
     start(machine)
-    with owner.job("a dead router", 12):
+    with owner.job("a dead router", 13):
         owner.turn_to("cluster")
-        owner.click("Replace node 2")
-        owner.click("It is off for good")
+        owner.click("Node 2 is off")
+        owner.click("Yes, it is off")
         owner.sees("Sign in to go on")
         owner.log_in()
+        owner.sees("This node accepts changes again.")
+        owner.click("Replace node 2")
         owner.let_join(machine, 3)
 
 

@@ -1,6 +1,7 @@
 // Shows the steps of an alert. Where a terminal gets the command of a job, a page names its button.
 
 import { h, link } from "./dom.js";
+import { mayGoOn, off, offBefore } from "./off.js";
 import { isSingle } from "./state.js";
 import { prose } from "./words.js";
 
@@ -40,14 +41,23 @@ export function stepOf({ steps, jobs }, index, isBeside) {
   if (!job) {
     return prose(steps[index]);
   }
-  const way = [job.label ? `: press \u201c${job.label}\u201d under ` : ": open ",
+  const labels = [offBefore(job) !== null && off.label(offBefore(job)), job.label].filter(Boolean);
+  const presses = labels.map((label) => `\u201c${label}\u201d`).join(" and then ");
+  const way = [job.label ? `: press ${presses} under ` : ": open ",
     link(TITLES[job.page] ?? nodesTitle(), job.page)];
   return [prose(job.text), !isBeside?.(job) && way, "."];
 }
+
+/**
+ * Returns whether a step asks for a recovery, which the confirmation that the others are off does.
+ * @type {(alert: Advice, index: number) => boolean}
+ */
+const isCovered = ({ jobs }, index) =>
+  jobs?.some(({ step, name }) => step === index && name === "recover") && mayGoOn();
 
 /**
  * @param {Advice} alert
  * @param {number} [from] the index of the first step to show
  */
 export const stepsList = (alert, from = 0) => h("ol", { class: "steps" },
-  alert.steps.map((_, i) => i >= from && h("li", {}, stepOf(alert, i))));
+  alert.steps.map((_, i) => i >= from && !isCovered(alert, i) && h("li", {}, stepOf(alert, i))));

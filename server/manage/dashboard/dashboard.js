@@ -6,8 +6,9 @@ import { access, ask, learnRole, Refused, Unable } from "./dashboard/ask.js";
 import { busyWith } from "./dashboard/busy.js";
 import { localize } from "./dashboard/local_times.js";
 import { menu } from "./dashboard/menu.js";
-import { nodeName } from "./dashboard/nodes.js";
+import { nodeName, nodeTitle } from "./dashboard/nodes.js";
 import { oneOfEachKind, toneOf } from "./dashboard/problem.js";
+import { isRestarting } from "./dashboard/recovery.js";
 import { watchForSilence } from "./dashboard/silence.js";
 import { frame, isSingle, keep, state, where } from "./dashboard/state.js";
 import { learnNames } from "./dashboard/verbatim.js";
@@ -135,13 +136,15 @@ function askToEnter(error) {
   redraw();
 }
 
-// Shows the way to the other nodes, which have the same leases and settings.
+// Shows the way to the other nodes. During a recovery there is none: they are off.
 function showGone(error) {
-  const words = error && (error instanceof Unable ? sentence(error.message) : "This node does not answer.");
+  const who = state.status && !isSingle() ? nodeTitle(state.status.node) : "This node", isExpected = isRestarting();
+  const words = error && (isExpected ? `${who} restarts.` : error instanceof Unable ? sentence(error.message) : `${who} does not answer.`);
+  const isStale = heard > 0 && page?.module !== home; // Home is emptied instead
   state.isGone = !!error;
   const others = () => (state.status?.members ?? []).filter((m) => !m.self && m.https).map(enter.continueAt);
-  drawChanged("gone", words, () => words && h("section", { class: "verdict" }, h("strong", {}, words),
-    heard > 0 && h("p", {}, "You see the page as it was ", ago(heard), ".", !isSingle() && " The other nodes show the same."), h("p", { class: "row" }, others())));
+  drawChanged("gone", [words, isStale], () => words && h("section", { class: "verdict" }, h("strong", {}, words),
+    !isExpected && [isStale && h("p", {}, "You see the page as it was ", ago(heard), "."), h("p", { class: "row" }, others())]));
 }
 
 // Asks for the status, and returns why there is none.

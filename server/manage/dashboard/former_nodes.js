@@ -2,8 +2,9 @@
 // and removed ones for which addresses stay held.
 
 import { h, icon } from "./dom.js";
-import { awaitedNodes, jobButtonsOfNode } from "./jobs.js";
+import { jobButtonsOfNode } from "./jobs.js";
 import { nodeTitle } from "./nodes.js";
+import { awaitedNodes } from "./off.js";
 import { state } from "./state.js";
 
 /** @returns {{ node: number, words: string, address?: string }[]} */

@@ -4,8 +4,8 @@
 import { addNode } from "./add_node.js";
 import { ask, may, mayChange } from "./ask.js";
 import { at, button } from "./dom.js";
-import { forNow } from "./for_now.js";
 import { nodeName, nodeTitle } from "./nodes.js";
+import { awaitedNodes, off, offBefore } from "./off.js";
 import { askToRecover, endRecovery } from "./recovery.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
@@ -153,30 +153,6 @@ const remove = {
   },
 };
 
-/**
- * Lists the unreachable nodes, also removed ones, for which unused addresses stay held.
- * @returns {{ node: number, removed: boolean }[]}
- */
-export const awaitedNodes = () => state.status.unvouched
-  .filter((/** @type {{ reachable: boolean, off: boolean }} */ n) => !n.reachable && !n.off);
-
-/** @type {Job} */
-const off = {
-  label: (node) => `Declare ${nodeName(node)} off`,
-  isOffered: (node) => mayChange("admin") && awaitedNodes().some((n) => n.node === node),
-  start: (node) => propose({
-    title: `Is ${nodeName(node)} switched off?`,
-    says: [
-      `Unused addresses stay held, because ${nodeName(node)} may be giving them out alone. An `
-        + "hour from now, new clients can get them. The others keep their addresses.",
-      "If it is only cut off, two clients may get the same address.",
-    ],
-    verb: "It is off",
-    isGrave: true,
-    act: () => change(`${node}:off`, `${nodeTitle(node)} is declared off.`),
-  }),
-};
-
 /** @type {Job} */
 const finishUpgrade = {
   label: () => "Finish the upgrade",
@@ -200,7 +176,7 @@ const finishUpgrade = {
 
 /** @type {Record<string, Job>} */
 const JOBS = {
-  recover, replace, rejoin, remove, off, "for-now": forNow, "finish-upgrade": finishUpgrade,
+  recover, replace, rejoin, remove, off, "for-now": off, "finish-upgrade": finishUpgrade,
 };
 
 /**
@@ -224,19 +200,25 @@ export function jobFacts() {
 }
 
 /**
- * Returns the buttons of all jobs that the user can do to a node now.
+ * Returns the buttons of all jobs that the user can do to a node now. While he can confirm that
+ * it is off, the graver jobs wait for that.
  * @param {number} node
  */
-export const jobButtonsOfNode = (node) =>
-  ["for-now", "rejoin", "replace", "off", "remove"].map((name) => jobButton(name, node))
-    .filter(Boolean);
+export function jobButtonsOfNode(node) {
+  const isSelf = node === state.status.node;
+  return (isSelf ? ["off", "recover"] : ["off", "rejoin", "replace", "remove"])
+    .filter((name) => offBefore({ name, node }) === null)
+    .map((name) => jobButton(name, isSelf ? 0 : node)).filter(Boolean);
+}
 
 /**
- * Returns the first of an alert's jobs that is one of these, and that the user can do now.
+ * Returns the first of an alert's jobs that is one of these, and that the user can do now. Its
+ * place is taken by the confirmation that a node is off, if that comes first.
  * @param {import("./advice.js").Job[]} jobs
  */
-export const firstOffered = (jobs = []) =>
-  jobs.find(({ name, node }) => may("admin") && JOBS[name]?.isOffered(node));
+export const firstOffered = (jobs = []) => jobs
+  .map((job) => (offBefore(job) === null ? job : { ...job, name: "off", node: offBefore(job) }))
+  .find(({ name, node }) => may("admin") && JOBS[name]?.isOffered(node));
 
 /** Goes on with a job once the node is back from its recovery. Call it after each status. */
 export async function resumeJob() {

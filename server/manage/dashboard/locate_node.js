@@ -40,5 +40,6 @@ export function locateButton(node) {
   /** @type {Member[]} */
   const members = state.status.members;
   const lost = members.find((m) => m.node === node && !m.self && !m.fresh);
-  return may("admin") && !!lost && button("Enter its new address", () => askForAddress(lost));
+  return may("admin") && !!lost
+    && button("Enter its new address", () => askForAddress(lost), "plain");
 }

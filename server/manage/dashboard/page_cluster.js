@@ -43,8 +43,7 @@ function card(m) {
       judged.may_resume ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
         : judged.may_pause && button("Pause", () => pause(node)),
       hasLeader && judged.may_lead && button("Make leader", () => act(() => change(node, "transfer", "is the leader", leader && (() => post(leader, "transfer"))))),
-      locateButton(node),
-      ...m.self ? [jobButton("for-now"), jobButton("recover")] : jobButtonsOfNode(node)]));
+      ...jobButtonsOfNode(node), locateButton(node)]));
 }
 
 const troubles = (status) => causesOf(status.alerts).filter((a) => a.node || !a.network || a.place === "cluster");
@@ -62,7 +61,7 @@ export function render() {
     h("ul", { class: "cards nodes" }, servers(members).map(card), formerNodes()),
     witnessSection(members, card),
     h("div", { class: "halves even" }, part("Who answers", whoAnswers(status)), h("div", { class: "parts" },
-      members.length > 1 && verdict.may_change && status.settings_version > 0 && part("If a server is left alone", withoutQuorum(status)),
+      members.filter((m) => m.role === "voter").length > 1 && verdict.may_change && status.settings_version > 0 && part("If a server is left alone", withoutQuorum(status)),
       mayChange("admin") && status.invites && part("Add a node", addNodeEntry(members)),
       status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},
         link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),

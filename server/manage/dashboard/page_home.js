@@ -7,6 +7,7 @@ import { fullPoolsText, waitingText } from "./full.js";
 import { whoAnswers } from "./picture.js";
 import { alertFacts, causesOf, clientsBeside, oneOfEachKind, problemList } from "./problem.js";
 import { nobodyNotified } from "./receivers.js";
+import { isRestarting } from "./recovery.js";
 import { state } from "./state.js";
 import { undoneProblems } from "./undone.js";
 import { verdictFacts } from "./verdict.js";
@@ -49,7 +50,7 @@ const outlookOf = ({ verdict, alerts }) => (!verdict.may_change || (verdict.fail
 export function render([cards, summary, recent, waiting]) {
   const { status, isGone } = state, list = problems(status, waiting), label = (words) => h("h2", { class: "label" }, words);
   const hasUndone = status.majority && undoneProblems(status.undone_settings).length > 0; // only the browser knows
-  const title = isGone ? "This node is unreachable" : hasUndone ? `${plural(oneOfEachKind(list).length, "thing needs", "things need")} you` : status.verdict.headline;
+  const title = isGone ? (isRestarting() ? "One moment" : "This node is unreachable") : hasUndone ? `${plural(oneOfEachKind(list).length, "thing needs", "things need")} you` : status.verdict.headline;
   const missing = () => h("p", { class: "quiet" }, "The node cannot tell this now.");
   const events = recent?.activity.filter((e) => !LEFT_OUT.test(e.kind));
   const tips = [nobodyNotified(status), lacksPassphrase(status) && passphraseRow(status)].filter(Boolean);
@@ -58,7 +59,7 @@ export function render([cards, summary, recent, waiting]) {
       !isGone && h("p", {}, clientsBeside(list), outlookOf(status)),
       status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and has not been applied.`,
         status.edited_settings_outdated && " It lacks later changes, so make yours under Settings.")),
-    problemList(list),
+    !isGone && problemList(list),
     !isGone && h("div", { class: "halves even" },
       h("section", {}, label("Who answers"), whoAnswers(status, NETWORKS), tips.length > 0 && h("div", { class: "tips" }, tips)),
       h("section", {}, label(cards?.length < status.service.length ? "The fullest networks" : "Addresses"), cards ? networkCards(cards) : missing()),

@@ -119,18 +119,28 @@ function wordsOf(p) {
   return p.words ?? ((p.kind === "node-silent" && majority && verdict.outlook) || summaryOf(p));
 }
 
+/** @param {{ name: string }} [job] */
+const isOff = (job) => ["off", "for-now"].includes(job?.name);
+
 /**
  * Returns the job on a node that gets the button, unless the problem is fixed on another page.
  * @param {Problem} p
  */
-const jobOf = (p) => (!p.place || p.place === "cluster" ? firstOffered(p.jobs) : undefined);
+function jobOf(p) {
+  /** @type {{ node: number, returning: boolean }[]} */
+  const members = state.status.members;
+  const isExpected = p.kind === "node-silent" // then nothing suggests that it needs replacing
+    && members.some((m) => m.node === p.node && m.returning);
+  const job = (!p.place || p.place === "cluster") && !isExpected ? firstOffered(p.jobs) : undefined;
+  return isOff(job) && where().name === "cluster" ? undefined : job; // a node's card has it
+}
 
 /**
  * Returns the first step. It names no second way to where the button leads.
  * @param {Problem} p
  */
 const nextOf = (p) => stepOf(p, 0,
-  (job) => (jobOf(p) ? job === jobOf(p) : placeOf(p)?.[1].startsWith(job.page)));
+  (job) => (jobOf(p) ? job.step === jobOf(p).step : placeOf(p)?.[1].startsWith(job.page)));
 
 /** @param {Problem} p */
 function buttonOf(p) {
@@ -138,9 +148,10 @@ function buttonOf(p) {
   const [label, target] = p.link ?? placeOf(p) ?? [];
   const isElsewhere = target && target !== where().name;
   const job = jobOf(p);
-  if (job?.name === "for-now") { // its label is a statement, which does not say what it is good for
-    const gain = toneOf(p) === "calm" ? "edit" : "serve all clients";
-    return h("div", { class: "actions" }, h("p", {}, `To ${gain} meanwhile, confirm that`),
+  if (isOff(job)) { // its label does not say what it is good for
+    const gain = state.status.majority ? "free its addresses"
+      : `${toneOf(p) === "calm" ? "edit" : "serve all clients"} meanwhile`;
+    return h("div", { class: "actions" }, h("p", {}, `To ${gain}, confirm that`),
       jobButton(job.name, job.node, kind));
   }
   return p.actions?.() ?? (job && jobButton(job.name, job.node, kind))

@@ -35,6 +35,7 @@ import { exact, listed, prose, sentence, span } from "./words.js";
 
 const KEY = "recovering"; // not for one tab alone, because a sign-in link opens another
 const REMEMBERED_MS = 60 * 60 * 1000;
+const RESTART_MS = 60 * 1000;
 const EARLY_POLLS = 20;
 const POLL_MS = 500;
 
@@ -93,18 +94,18 @@ function consequences({ next }) {
 }
 
 /**
- * Asks once, and has the node recover.
- * @param {{ title: string, verb: string, then: string, says?: unknown[],
+ * Asks once, and has the node recover. It refuses if `off` are no longer the unreachable nodes.
+ * @param {{ title: string, verb: string, then: string, says?: unknown[], off?: number[],
  *   sequel?: Sequel }} question
  */
-export const askToRecover = ({ title, verb, then, says, sequel = null }) => act(async () => {
+export const askToRecover = ({ title, verb, then, says, off, sequel = null }) => act(async () => {
   const plan = await loadPlan();
   if (plan.obstacle) {
     explain("This node cannot recover now", h("p", {}, prose(sentence(plan.obstacle))));
     return;
   }
   const recover = async () => {
-    const body = { others_are_off: true, for_now: Boolean(sequel?.isForNow) };
+    const body = { others_are_off: true, for_now: Boolean(sequel?.isForNow), off: off?.join() };
     /** @type {Plan} */
     const { last } = await ask("/v1/recovery", { method: "POST", body });
     const asked = { before: last?.number ?? 0, until: Date.now() + REMEMBERED_MS, sequel };
@@ -117,6 +118,9 @@ export const askToRecover = ({ title, verb, then, says, sequel = null }) => act(
   const all = [...says ?? consequences(plan), ...isWhole ? [] : [lossesOf(plan)], then];
   propose({ title, says: all, verb, isGrave: true, act: recover });
 });
+
+/** Returns whether the node is silent because this browser has just asked it to recover. */
+export const isRestarting = () => Date.now() < pending()?.until - REMEMBERED_MS + RESTART_MS;
 
 /** Says on the sign-in page why the session has ended. */
 export function recoveryNote() {

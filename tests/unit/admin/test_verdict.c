@@ -673,6 +673,13 @@ TEST(main_and_backup_are_named_only_where_the_thresholds_agree)
     assert_string_equal(judge()->nodes.at[0].text, "Ready to take over");
     assert_string_equal(members[0].rank, "backup");
     assert_string_equal(members[1].rank, "main");
+    members[1].role = "joining";
+    members[1].returning = true;
+    (void)judge();
+    assert_string_equal(members[0].rank, "backup");
+    assert_string_equal(members[1].rank, "main");
+    members[1].role = "voter";
+    members[1].returning = false;
     turns[1][0].threshold_ms = 0;
     assert_string_equal(judge()->nodes.at[0].text, "Answers clients");
     assert_string_equal(members[1].rank, "main");

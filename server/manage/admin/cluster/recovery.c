@@ -1,5 +1,6 @@
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -24,6 +25,8 @@ enum {
 
 struct recovery_input {
     bool is_wanted, is_for_now;
+    unsigned n_off; /* 0: the request names no nodes */
+    uint32_t off[MEMBERS_MAX];
     char author[HTTP_AUTHOR_MAX];
     struct instant called_at; /* the beginning of its roll call */
 };
@@ -118,6 +121,34 @@ static bool has_better_peer(struct call *call, const struct admin_sources *sourc
     return rival != 0 && is_refused(call, sources, rival);
 }
 
+/* Objects unless the unreachable voters are those that the request takes for off. */
+static bool has_changed(struct call *call, const struct admin_sources *sources)
+{
+    const struct recovery_input *input = call->input;
+    struct replica_peer peers[MEMBERS_MAX];
+    const unsigned n = replica_peers(sources->replica, peers);
+    unsigned n_known = 0;
+    char name[NODE_NAME_MAX];
+
+    for (const struct replica_peer *p = peers; input->n_off > 0 && p < peers + n; p++) {
+        const bool is_lost = p->role == MEMBER_VOTER && !p->is_self && !p->is_fresh;
+        bool is_named = false;
+
+        for (unsigned i = 0; i < input->n_off; i++) {
+            is_named |= input->off[i] == p->node;
+        }
+        if (is_named != is_lost) {
+            return object(
+                call,
+                "%s is %s; look at the nodes again",
+                node_name_now(sources, p->node, name),
+                is_lost ? "unreachable too" : "no unreachable voter now");
+        }
+        n_known += is_named;
+    }
+    return n_known != input->n_off && object(call, "`off` has a node that is no member, or twice");
+}
+
 static uint64_t database_size(const struct admin_sources *sources)
 {
     char kept[PATH_MAX], path[PATH_MAX];
@@ -168,7 +199,8 @@ static bool has_obstacle(struct call *call, const struct admin_sources *sources)
     if (is_too_early(sources)) {
         return object(call, "this node is still looking for the others; try again in 5 seconds");
     }
-    return has_better_peer(call, sources) || lacks_space(call, sources);
+    return has_changed(call, sources) || has_better_peer(call, sources) ||
+           lacks_space(call, sources);
 }
 
 /* ---- The description */
@@ -272,6 +304,22 @@ static void log_author(const char *author)
     log_warning("recovery-requested", "author=\"%s\"", text);
 }
 
+/* Reads a list of nodes like "2,3", if there is one. Returns false if it is malformed. */
+static bool read_off(const char *text, struct recovery_input *input)
+{
+    for (const char *at = text; at != NULL;) {
+        const size_t n = strspn(at, "0123456789");
+
+        if (n == 0 || n > 10 || (at[n] != ',' && at[n] != '\0') || input->n_off == MEMBERS_MAX ||
+            strtoull(at, NULL, 10) > UINT32_MAX) {
+            return false;
+        }
+        input->off[input->n_off++] = (uint32_t)strtoull(at, NULL, 10);
+        at = at[n] == ',' ? at + n + 1 : NULL;
+    }
+    return true;
+}
+
 static void answer_state(
     const struct http_request *request, struct http_answer *answer, bool is_wanted)
 {
@@ -281,6 +329,11 @@ static void answer_state(
         .is_for_now = json_is_true(json_object_get(request->object, "for_now")),
     };
 
+    if (!read_off(json_string_value(json_object_get(request->object, "off")), &input)) {
+        http_problem(
+            answer, MHD_HTTP_BAD_REQUEST, "off: expected numbers of nodes, like 2,3", NULL);
+        return;
+    }
     (void)http_author(request, input.author);
     if (!roll_call_run(request, 0, &input.called_at, answer)) {
         return;

@@ -320,6 +320,31 @@ static void add_waiting(const struct http_request *request, json_t *list)
     (void)call_free(call);
 }
 
+static bool is_kind(const json_t *values, const char *kind)
+{
+    return strcmp(member_text(values, "kind"), kind) == 0;
+}
+
+/* Removes from the event values in @list, newest first, what another row tells in people's words.
+ * A new series of numbers comes with a restore or a recovery, and the recovery of nodes that are
+ * off for now follows the row of the person who has confirmed that. */
+static void drop_machinery(json_t *list)
+{
+    bool is_confirmed = false;
+
+    for (size_t i = json_array_size(list); i-- > 0;) {
+        const json_t *values = json_array_get(list, i);
+
+        if (is_kind(values, "recovery-requested") || is_kind(values, "numbers-skipped")) {
+            is_confirmed = json_object_get(values, "for-now") != NULL;
+        }
+        if (is_kind(values, "numbers-skipped") ||
+            (is_confirmed && is_kind(values, "cluster-recovered"))) {
+            (void)json_array_remove(list, i);
+        }
+    }
+}
+
 /* Answers with the first @limit rows of @list, which it converts in place. */
 static void answer_activity(
     const struct http_request *request, struct http_answer *answer, json_t *list, size_t limit)
@@ -334,6 +359,7 @@ static void answer_activity(
     for (size_t i = 0; i < json_array_size(list); i++) {
         (void)json_array_set_new(list, i, event_values(json_array_get(list, i)));
     }
+    drop_machinery(list);
     names = rows_of(request, answer, names_sql(list));
     if (names == NULL) {
         return;

@@ -37,8 +37,10 @@ static const struct words events[] = {
     { "handover-refused", "{machine} does not get {other-address}, which another client holds: {reason}." },
     { "leader-changed", "Node {leader} became the leader." },
     { "leader-chosen", "{person} made node {leader} the leader." },
+    { "node-declared-off", "{person} declared that node {peer} is off." },
     { "quorum-lost", "Node {node} lost quorum." },
     { "quorum-regained", "Node {node} regained quorum." },
+    { "recovery-requested", "{person} requested the recovery from node {node}, at {requested}." },
     { NULL, NULL },
 };
 

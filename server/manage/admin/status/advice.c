@@ -169,10 +169,15 @@ const char *advice_no_changes(const struct status *status, struct arena *arena)
         return "You cannot edit here now.";
     }
     if (lost.n > 1) {
-        return "You cannot edit here until more nodes are back.";
+        return status->outage.may_go_on
+                   ? "To edit here, bring more nodes back, or confirm that they are off."
+                   : "You cannot edit here until more nodes are back.";
     }
     return status_print(
-        arena, "You cannot edit until %s is back.", advice_name(status, arena, lost.at[0]));
+        arena,
+        status->outage.may_go_on ? "To edit, bring %s back, or confirm that it is off."
+                                 : "You cannot edit until %s is back.",
+        advice_name(status, arena, lost.at[0]));
 }
 
 /* Only this node's path is known. */

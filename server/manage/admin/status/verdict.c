@@ -184,8 +184,7 @@ static const char *news_of(struct status *status, struct arena *arena)
                                 : outage_news(status, arena);
     }
     if (is_same(status->verdict.tone, TONE_CALM) && pair_is_alone_for_now(status)) {
-        return status_print(
-            arena, "%s goes on alone", advice_name_first(status, arena, status->node));
+        return takeover_by(status, arena, status->node);
     }
     if (n == 1 && no_link != NULL && no_link->follows < 0) {
         return "Not all networks are served yet";

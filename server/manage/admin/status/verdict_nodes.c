@@ -127,7 +127,7 @@ static struct status_node of_server(const struct status *status, const struct st
 static struct status_node of_silent(const struct status_member *m)
 {
     if (m->returning) {
-        return absent(HEALTH_WARNING, "silent", "Off for now");
+        return absent(HEALTH_WARNING, "silent", "Off");
     }
     return absent(HEALTH_CRITICAL, "silent", m->age_ms < 0 ? "Never reached" : "Unreachable");
 }
@@ -173,13 +173,19 @@ static struct status_node judge(const struct status *status, const struct status
     return n;
 }
 
+/* A node that is off does not vote, but stays the main or backup server. */
+static bool has_rank(const struct status_member *m)
+{
+    return verdict_is_voter(m) || (m != NULL && m->returning);
+}
+
 static bool thresholds_differ(
     const struct status *status, const struct status_service *s, long long *ret_lowest)
 {
     long long lowest = LLONG_MAX, highest = 0;
 
     for (const struct status_turn *t = s->nodes.at; t < s->nodes.at + s->nodes.n; t++) {
-        if (verdict_is_voter(status_member_of(status, t->node))) {
+        if (has_rank(status_member_of(status, t->node))) {
             lowest = t->threshold_ms < lowest ? t->threshold_ms : lowest;
             highest = t->threshold_ms > highest ? t->threshold_ms : highest;
         }
@@ -192,7 +198,7 @@ static const char *rank_of(const struct status *status, const struct status_memb
 {
     bool is_first = false, is_later = false;
 
-    for (unsigned i = 0; i < status->service.n && verdict_is_voter(m) && !m->witness; i++) {
+    for (unsigned i = 0; i < status->service.n && has_rank(m) && !m->witness; i++) {
         const struct status_service *s = &status->service.at[i];
         long long lowest = 0;
 

@@ -130,7 +130,8 @@ bool verdict_outlook(struct status *status, struct arena *arena)
     v->failover = ANSWER_NO;
     if (!v->may_change) {
         v->outlook = advice_no_changes(status, arena);
-    } else if (w.n_servers > 0 && verdict_count_voters(status) == 1) {
+    } else if (
+        w.n_servers > 0 && verdict_count_voters(status) == 1 && !pair_is_alone_for_now(status)) {
         v->outlook = "One node works alone. If it fails, nobody gets an address.";
     } else if (w.n_servers == 1) {
         v->outlook = "One server is left to answer clients. If it fails, nobody gets an address.";
