@@ -121,6 +121,7 @@ add_library(store STATIC
   state/apply_level.c
   state/apply_names.c
   state/apply_operator.c
+  state/apply_outdated.c
   state/row_changes.c
   state/apply_prefix.c
   state/apply_wall.c

@@ -69,6 +69,8 @@ void import_rules_check(
     }
     facts.subnet_id = subnet->prefix.network.value;
     facts.in_pool = subnet_pools_contain(subnet, c->address);
+    facts.marks = context->level >= LEVEL_OF_LATER_IMPORTS &&
+                  v.network->without_quorum == WITHOUT_QUORUM_SERVE;
     facts.is_blocked = network_map_is_client_blocked(map, c->client_key, c->hw_address) ||
                        network_map_is_address_blocked(map, c->address);
     add_reservation(map, subnet, c, &facts);
@@ -76,6 +78,7 @@ void import_rules_check(
     bool has_bound = find_other(context, c, &v);
 
     facts.has_other = has_bound && lease_is_held(&v.other, context->now);
+    v.holds_other = facts.has_other;
     v.outcome = transition_import(v.has_old ? &v.old : NULL, c, &facts, &v.row);
     v.ends_other = v.outcome == OUTCOME_DONE && v.row.state == LEASE_BOUND && has_bound;
     *ret_verdict = v;

@@ -18,6 +18,7 @@ struct import_verdict {
     struct lease old;   /* the existing row of the address; borrows from the table */
     struct lease other; /* CONFLICT: the client's other lease in the network */
     struct lease row;   /* DONE: the new row; borrows from the command and the table */
+    bool holds_other;   /* `other` is set, and held */
     bool ends_other;    /* the import expires `other`, whose `held_until` has passed */
 };
 

@@ -420,6 +420,7 @@ static struct lease imported_row(
     return (struct lease){
         .address = c->address,
         .state = LEASE_BOUND,
+        .hold = facts->marks ? HOLD_OPEN : 0,
         .subnet_id = facts->subnet_id,
         .client_key = c->client_key,
         .hw_type = c->hw_type,
@@ -444,6 +445,7 @@ static enum outcome import_ended(
     struct lease row = imported_row(c, facts);
 
     row.state = c->is_released ? LEASE_RELEASED : LEASE_EXPIRED;
+    row.hold = 0;
     row.expires_at = instant_before(facts->now, c->expires_at) ? facts->now : c->expires_at;
     row.held_until = row.expires_at;
     row.started_at =

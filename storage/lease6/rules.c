@@ -481,6 +481,7 @@ static enum outcome check_import(
     /* A spare address only delays an import: see apply_import_over(). */
     v->is_regained =
         is_held_for(claim, v, false) || (v->has_old && lease_period_is_spare(&v->old.period));
+    find_other(claim, v);
     outcome = outcome == OUTCOME_DONE ? check_rows(claim, v) : outcome;
     if (outcome != OUTCOME_DONE) {
         return outcome;
@@ -488,7 +489,6 @@ static enum outcome check_import(
     if (v->is_own && lease6_is_held(&v->old, claim->g->now)) {
         return instant_before(v->old.expires_at, c->expires_at) ? OUTCOME_DONE : OUTCOME_STALE;
     }
-    find_other(claim, v);
     return v->has_other && !v->is_reserved ? OUTCOME_CONFLICT : OUTCOME_DONE;
 }
 

@@ -66,6 +66,10 @@ int apply_refused_loan(const struct apply_context *a, struct ip_prefix at);
  * The import can be repeated once the nodes have vouched. Returns 0 or ERR_*. */
 int apply_import_over(const struct apply_context *a, struct ip_prefix at, struct result *result);
 
+/* Ends the leases that keep out the import of @a, if all were only imported, and began no later
+ * than @started_by. That is 0 if the import is to end none. Returns 0 or ERR_*. */
+int apply_outdated(const struct apply_context *a, struct instant started_by);
+
 /* Records until when the removed @node may serve without knowing that. Returns 0 or ERR_*. */
 int apply_removed_run(const struct apply_context *a, uint32_t node);
 

@@ -347,8 +347,11 @@ int apply_import_lease(const struct apply_context *a, struct result *result)
 {
     const struct import_lease_command *c = &a->c->import_lease;
     struct import_verdict v;
-    int r = 0;
+    int r = apply_outdated(a, c->outdates);
 
+    if (r != 0) {
+        return r;
+    }
     import_rules_check(
         &(struct import_context){ .map = a->s->map,
                                   .leases = a->s->leases,

@@ -87,6 +87,7 @@ system_test(node_yaml TIMEOUT 400)
 system_test(side_by_side TIMEOUT 900)
 system_test(way_back TIMEOUT 900)
 system_test(import_campus TIMEOUT 600)
+system_test(cutover)
 set_property(TEST system.side_by_side system.way_back PROPERTY COST 900) # the longest: else the others have ended before them
 system_test(json SHORT)
 system_test(spellings)

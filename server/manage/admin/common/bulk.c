@@ -167,14 +167,3 @@ void bulk_answer_results(struct http_answer *answer, const struct call *call, js
         http_answer_json(answer, MHD_HTTP_OK, results_take);
     }
 }
-
-void bulk_answer(
-    const struct http_request *request, struct http_answer *answer, struct call *call_take)
-{
-    struct call *call = handler_call(request, call_take, CALL_WAIT_MS, answer);
-
-    if (call != NULL) {
-        bulk_answer_results(answer, call, bulk_results(call));
-    }
-    (void)call_free(call);
-}

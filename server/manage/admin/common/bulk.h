@@ -37,8 +37,4 @@ __attribute__((format(printf, 2, 3))) const char *bulk_sentence(
 json_t *bulk_results(const struct call *call);
 void bulk_answer_results(struct http_answer *answer, const struct call *call, json_t *results_take);
 
-/* Runs the call on the loop thread, and answers with the outcome of each item. */
-void bulk_answer(
-    const struct http_request *request, struct http_answer *answer, struct call *call_take);
-
 #endif

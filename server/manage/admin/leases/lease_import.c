@@ -8,6 +8,7 @@
 #include "storage/state/import_times.h"
 #include "storage/store6.h"
 #include "storage/store_holds.h"
+#include "storage/store_import.h"
 
 /*
  * POST /v1/leases:import: migrates leases from another DHCP server.
@@ -18,7 +19,18 @@
  *
  * Each lease is a command of its own, because an entry with 100 000 leases would stall every node.
  * An interrupted import is visible, but every lease in it is useful, and it can be repeated.
+ *
+ * A result lists the leases of an earlier import that are in its way, if it may replace them. It
+ * does so only with replace=yes, since two requests may be parts of one import.
  */
+struct replacing {
+    bool is_wanted;
+
+    struct {
+        const char *address, *client; /* NULL: no further one */
+    } (*outdated)[OUTDATED_MAX];      /* of each item */
+};
+
 static const char *explain_held(struct arena *arena, const struct lease *l)
 {
     struct bytes who = l->hw_address.n > 0 ? l->hw_address : l->client_key;
@@ -110,36 +122,107 @@ static const char *explain6(struct arena *arena, const struct wall *wall, const 
         instant_format(wall_of(wall, l->held_until), until));
 }
 
-/* If @at is a spare address, the import gets it once its node has vouched that it has not lent it.
- * Refuses @item if that will take more than a moment. */
-static void check_spare(
+/* Returns whether the marked hold of @l will be free a moment after it is closed. In case it is
+ * not, gives @item a reason that begins with @what. */
+static bool is_free_soon(
+    struct call *call,
+    struct call_item *item,
+    const struct admin_sources *sources,
+    const struct outdated_lease *l,
+    const char *what)
+{
+    const struct instant end = store_hold_quiet_at(sources->store, l->at);
+    const bool is_quiet = !instant_before(replica_cluster_time(sources->replica), end);
+    char until[INSTANT_TEXT_MAX];
+
+    item->detail = bulk_sentence(
+        &call->arena,
+        "%s, which a node may have given out without quorum; import it again after %s",
+        what,
+        is_quiet ? "the wait that leasehold status names"
+                 : instant_format(wall_of(store_wall(sources->store), end), until));
+    return is_quiet && !replica_misses_voucher(sources->replica, &l->period);
+}
+
+/* If @at is a spare address, or has a closed hold without a lease, the import gets it once the
+ * nodes have vouched that they have not lent it. Refuses @item if that takes more than a moment. */
+static void check_idle(
     struct call *call,
     struct call_item *item,
     const struct admin_sources *sources,
     struct ip_prefix at,
     const struct lease_period *old)
 {
-    if (item->result.outcome != OUTCOME_DONE || !lease_period_is_spare(old) ||
-        !lease_period_is_marked(old)) {
+    const bool is_spare = item->result.outcome == OUTCOME_DONE && lease_period_is_set_aside(old);
+    const bool is_closed = (item->result.outcome == OUTCOME_TAKEN || item->awaits_hold) &&
+                           lease_period_is_idle(old) && lease_period_is_closed(old);
+
+    if (!is_spare && !is_closed) {
         return;
     }
     if (hold_is_vacant(old) && lease_period_is_open(old)) {
         item->awaits_hold = true; /* only if its reservation has just changed */
         return;
     }
-
-    const struct instant end = store_hold_quiet_at(sources->store, at);
-    const bool is_quiet = !instant_before(replica_cluster_time(sources->replica), end);
-    char until[INSTANT_TEXT_MAX];
-
-    item->awaits_hold = is_quiet && !replica_misses_voucher(sources->replica, old);
+    item->awaits_hold = is_free_soon(
+        call,
+        item,
+        sources,
+        &(struct outdated_lease){ .at = at, .period = *old },
+        is_spare ? "it is a spare address" : "it is the address of a lease that has ended");
     item->result.outcome = item->awaits_hold ? OUTCOME_DONE : OUTCOME_TAKEN;
-    item->detail = bulk_sentence(
-        &call->arena,
-        "it is a spare address, which a node may have given out without quorum; import it again "
-        "after %s",
-        is_quiet ? "the wait that leasehold status names"
-                 : instant_format(wall_of(store_wall(sources->store), end), until));
+}
+
+static const char *address_text(struct arena *arena, struct ip_prefix at)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    return bulk_sentence(
+        arena,
+        "%s",
+        ip_is6(at.network) ? prefix6_format_short(prefix6_of(ip_as6(at.network), at.length), text)
+                           : ip4_format(ip_as4(at.network), text));
+}
+
+/* Notes the leases of an earlier import that @item outdates, and accepts it if the request allows
+ * that. Returns whether there are any, although @item stays refused. */
+static bool check_outdated(
+    struct call *call, struct call_item *item, const struct admin_sources *sources)
+{
+    const struct replacing *replacing = ((const struct bulk_input *)call->input)->more;
+    struct outdated_lease leases[OUTDATED_MAX];
+    struct command *c = &item->command;
+    struct instant *started_by =
+        c->kind == COMMAND_IMPORT_LEASE6 ? &c->import_lease6.outdates : &c->import_lease.outdates;
+    const bool is_kept_out =
+        item->result.outcome == OUTCOME_TAKEN || item->result.outcome == OUTCOME_CONFLICT;
+    const unsigned n = is_kept_out
+                           ? store_import_outdates(
+                                 sources->store, c, replica_cluster_time(sources->replica), leases)
+                           : 0;
+    const char *refusal = item->detail;
+
+    for (unsigned i = 0; i < n; i++) {
+        if (lease_period_is_marked(&leases[i].period) &&
+            !is_free_soon(call, item, sources, &leases[i], "it replaces an imported lease")) {
+            return true;
+        }
+    }
+    item->detail = refusal;
+    for (unsigned i = 0; i < n; i++) {
+        char key[3 * CLIENT_KEY_MAX + 1];
+
+        replacing->outdated[item - call->items][i].address =
+            address_text(&call->arena, leases[i].at);
+        replacing->outdated[item - call->items][i].client = bulk_sentence(
+            &call->arena, "%s", bytes_format_hex(leases[i].client, ':', key, sizeof key));
+        if (replacing->is_wanted) {
+            *started_by = instant_max(*started_by, leases[i].period.started_at);
+            item->result.outcome = OUTCOME_DONE;
+            item->awaits_hold = true;
+        }
+    }
+    return n > 0 && !replacing->is_wanted;
 }
 
 static void check_lease6(
@@ -155,8 +238,8 @@ static void check_lease6(
 
     item->result.outcome = rules6_check_import(&context, c, &v);
     item->detail = explain6(&call->arena, store_wall(store), &v);
-    if (v.has_old) {
-        check_spare(call, item, sources, ip_prefix_of6(v.old.prefix), &v.old.period);
+    if (!check_outdated(call, item, sources) && v.has_old) {
+        check_idle(call, item, sources, ip_prefix_of6(v.old.prefix), &v.old.period);
     }
     check_network(&call->arena, item, v.location.network);
 }
@@ -186,8 +269,8 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         convert_times(wall, &v);
         item->result.outcome = v.outcome;
         item->detail = explain(&call->arena, &v);
-        if (v.has_old) {
-            check_spare(call, item, sources, ip_prefix_of_host4(c->address), &v.old.period);
+        if (!check_outdated(call, item, sources) && v.has_old) {
+            check_idle(call, item, sources, ip_prefix_of_host4(c->address), &v.old.period);
         }
         check_network(&call->arena, item, v.network);
     }
@@ -195,6 +278,45 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 }
 
 static const struct call_task import_task = { prepare, NULL };
+
+static json_t *results_of(const struct call *call)
+{
+    const struct replacing *replacing = ((const struct bulk_input *)call->input)->more;
+    json_t *all = bulk_results(call);
+
+    for (unsigned i = 0; i < call->n_items; i++) {
+        json_t *result = json_array_get(json_object_get(all, "results"), i);
+
+        for (unsigned k = 0; k < OUTDATED_MAX && replacing->outdated[i][k].address != NULL; k++) {
+            if (k == 0) {
+                (void)json_object_set_new(result, "outdates", json_array());
+            }
+            (void)json_array_append_new(
+                json_object_get(result, "outdates"),
+                json_pack(
+                    "{s:s, s:s?}",
+                    "address",
+                    replacing->outdated[i][k].address,
+                    "client",
+                    replacing->outdated[i][k].client));
+        }
+    }
+    return all;
+}
+
+/* Returns false when out of memory, or with 400 in @answer. */
+static bool read_replacing(
+    const struct http_request *request, struct http_answer *answer, struct call *call)
+{
+    struct replacing *r = arena_array(&call->arena, 1, sizeof *r);
+
+    if (r == NULL) {
+        return false;
+    }
+    ((struct bulk_input *)call->input)->more = r;
+    r->outdated = arena_array(&call->arena, call->n_items, sizeof *r->outdated);
+    return r->outdated != NULL && handler_read_flag(request, answer, "replace", &r->is_wanted);
+}
 
 void api_import_leases(const struct http_request *request, struct http_answer *answer)
 {
@@ -209,12 +331,16 @@ void api_import_leases(const struct http_request *request, struct http_answer *a
 
     call->items = body == NULL ? NULL : import_read(body, &call->arena, &call->n_items, error);
     json_decref(body);
-    if (call->items == NULL) {
+    if (call->items == NULL || !read_replacing(request, answer, call)) {
         if (error[0] != '\0') {
             http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
         }
         (void)call_free(call);
         return;
     }
-    bulk_answer(request, answer, call);
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+    if (call != NULL) {
+        bulk_answer_results(answer, call, results_of(call));
+    }
+    (void)call_free(call);
 }

@@ -1,5 +1,6 @@
 #include "server/manage/ctl/lease/lease_import.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +12,7 @@
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
+#include "server/services/json/member.h"
 
 /*
  * `leasehold lease import`: loads the leases of another server into the running cluster.
@@ -39,7 +41,8 @@ struct row {
     struct bytes client; /* the client's key */
     const char *network; /* from the node; interned, so pointers can be compared */
     enum disposition disposition;
-    char *detail; /* why it was refused; malloc()ed */
+    char *detail;     /* why it was refused; malloc()ed */
+    json_t *outdates; /* the leases of an earlier import that it replaces; or NULL */
 };
 
 struct import_run {
@@ -53,6 +56,9 @@ struct import_run {
     unsigned n[DISPOSITIONS];
     unsigned n_remembered; /* new leases that have already ended */
     struct instant now;
+    bool is_checking;
+    bool may_replace; /* the leases of an earlier import */
+    bool replaces;    /* a row does; an older node, which lacks `replace`, never says so */
 };
 
 /* --- rows --- */
@@ -112,6 +118,7 @@ static void free_rows(struct import_run *run)
 {
     for (unsigned i = 0; i < run->n_rows; i++) {
         free(run->rows[i].detail);
+        json_decref(run->rows[i].outdates);
     }
     free(run->rows);
 }
@@ -179,12 +186,17 @@ static const char *network_of(struct import_run *run, const char *name)
 
 static void take_result(struct import_run *run, struct row *row, const json_t *result)
 {
+    json_t *outdates = json_object_get(result, "outdates");
     const char *outcome = json_string_value(json_object_get(result, "outcome"));
     const char *detail = json_string_value(json_object_get(result, "detail"));
 
     row->network = network_of(run, json_string_value(json_object_get(result, "network")));
     row->disposition = DISPOSITION_REFUSED;
-    if (outcome != NULL && strcmp(outcome, "done") == 0) {
+    if (run->is_checking && run->may_replace && outdates != NULL) {
+        row->outdates = json_incref(outdates);
+        row->disposition = DISPOSITION_NEW;
+        run->replaces = true;
+    } else if (outcome != NULL && strcmp(outcome, "done") == 0) {
         row->disposition = DISPOSITION_NEW;
     } else if (outcome != NULL && strcmp(outcome, "stale") == 0) {
         row->disposition = DISPOSITION_SAME;
@@ -320,26 +332,51 @@ static void count(struct import_run *run)
     }
 }
 
-static void print_refusals(const struct import_run *run)
+static void print_replacements(const struct row *row, const char *place, bool is_done)
+{
+    const struct plan_lease *l = row->lease;
+    char address[PREFIX6_TEXT_MAX];
+    char client[3 * CLIENT_KEY_MAX + 1];
+    const bool has_mac = l->ipv6 == NULL && l->hw_address.n > 0;
+
+    for (size_t i = 0; i < json_array_size(row->outdates); i++) {
+        const json_t *old = json_array_get(row->outdates, i);
+
+        (void)fprintf(
+            stderr,
+            "%s: %s: %s of client %s, by %s of client %s\n",
+            place,
+            is_done ? "replaced" : "would replace",
+            member_text(old, "address"),
+            member_text(old, "client"),
+            plan_lease_address(l, address),
+            bytes_format_hex(has_mac ? l->hw_address : l->client_id, ':', client, sizeof client));
+    }
+}
+
+/* Lists the refusals and the replacements. */
+static void print_rows(const struct import_run *run, bool is_done)
 {
     for (unsigned i = 0; i < run->n_rows; i++) {
         const struct row *row = &run->rows[i];
         char address[PREFIX6_TEXT_MAX];
-        char line[16] = "";
+        char place[PATH_MAX + sizeof ":4294967295"];
 
-        if (row->disposition != DISPOSITION_REFUSED) {
-            continue;
-        }
         if (row->lease->line > 0) {
-            (void)snprintf(line, sizeof line, ":%u", row->lease->line);
+            (void)snprintf(place, sizeof place, "%s:%u", run->path, row->lease->line);
+        } else {
+            (void)snprintf(place, sizeof place, "%s", run->path);
         }
-        (void)fprintf(
-            stderr,
-            "%s%s: refused: %s: %s\n",
-            run->path,
-            line,
-            plan_lease_address(row->lease, address),
-            row->detail == NULL ? "out of memory" : row->detail);
+        if (row->disposition == DISPOSITION_NEW) {
+            print_replacements(row, place, is_done);
+        } else if (row->disposition == DISPOSITION_REFUSED) {
+            (void)fprintf(
+                stderr,
+                "%s: refused: %s: %s\n",
+                place,
+                plan_lease_address(row->lease, address),
+                row->detail == NULL ? "out of memory" : row->detail);
+        }
     }
 }
 
@@ -374,6 +411,8 @@ static void print_summary(const struct import_run *run, bool is_done)
  * whole chunk, so that a small import is one request, and one event in the audit log. */
 static int import_new(struct import_run *run)
 {
+    const char *last_query = run->replaces ? "partial=yes&replace=yes" : "partial=yes";
+    char query[sizeof "partial=yes&replace=yes&prompt=yes"];
     struct row *last[CHUNK];
     unsigned first = CHUNK;
     int exit = CTL_DONE;
@@ -387,8 +426,9 @@ static int import_new(struct import_run *run)
     if (first == CHUNK) {
         return CTL_DONE;
     }
-    exit = each_chunk(run, DISPOSITION_NEW, "partial=yes&prompt=yes", "imported");
-    return exit != CTL_DONE ? exit : post_leases(run, "partial=yes", last + first, CHUNK - first);
+    (void)snprintf(query, sizeof query, "%s&prompt=yes", last_query);
+    exit = each_chunk(run, DISPOSITION_NEW, query, "imported");
+    return exit != CTL_DONE ? exit : post_leases(run, last_query, last + first, CHUNK - first);
 }
 
 static int run_import(struct import_run *run)
@@ -397,7 +437,9 @@ static int run_import(struct import_run *run)
     bool is_partial = run->line->values[CTL_OPTION_PARTIAL] != NULL;
     int exit = make_rows(run);
 
+    run->is_checking = true;
     exit = exit != CTL_DONE ? exit : each_chunk(run, DISPOSITION_UNKNOWN, "dry-run=yes", "checked");
+    run->is_checking = false;
     exit = exit != CTL_DONE ? exit : supersede(run);
     if (exit != CTL_DONE) {
         return exit;
@@ -409,11 +451,11 @@ static int run_import(struct import_run *run)
             return exit;
         }
         count(run);
-        print_refusals(run);
+        print_rows(run, true);
         print_summary(run, true);
         return run->n[DISPOSITION_REFUSED] == 0 ? CTL_DONE : CTL_REFUSED;
     }
-    print_refusals(run);
+    print_rows(run, false);
     print_summary(run, false);
     if (run->n[DISPOSITION_REFUSED] > 0 && !is_dry_run) {
         return ctl_fail(
@@ -449,7 +491,8 @@ static void warn_of_duid(const struct ctl_line *line, const struct plan *p)
     }
 }
 
-int lease_import_plan(const struct ctl_line *line, const char *path, struct plan *plan)
+int lease_import_plan(
+    const struct ctl_line *line, const char *path, struct plan *plan, bool may_replace)
 {
     struct import_run *run = calloc(1, sizeof *run);
 
@@ -459,6 +502,7 @@ int lease_import_plan(const struct ctl_line *line, const char *path, struct plan
     run->line = line;
     run->path = path;
     run->plan = plan;
+    run->may_replace = may_replace;
     run->now = (struct instant){ (int64_t)time(NULL) * 1000 };
 
     const int exit = run_import(run);
@@ -487,5 +531,5 @@ int ctl_lease_import(const struct ctl_line *line)
     }
     exit = import_file_read(
         line, format, line->arguments[line->n_arguments - 1], PLAN_LEASES_TEXT_MAX, &plan);
-    return exit == CTL_DONE ? lease_import_plan(line, line->arguments[1], plan) : exit;
+    return exit == CTL_DONE ? lease_import_plan(line, line->arguments[1], plan, true) : exit;
 }

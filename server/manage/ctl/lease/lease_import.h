@@ -4,8 +4,9 @@
 #include "server/import/plan/plan.h"
 #include "server/manage/ctl/common/command.h"
 
-/* Does `lease import` with the leases of @plan, which are from the file @path. Returns the exit
- * code. */
-int lease_import_plan(const struct ctl_line *line, const char *path, struct plan *plan);
+/* Does `lease import` with the leases of @plan, which are from the file @path. With @may_replace,
+ * they replace the leases of an earlier import that they outdate. Returns the exit code. */
+int lease_import_plan(
+    const struct ctl_line *line, const char *path, struct plan *plan, bool may_replace);
 
 #endif

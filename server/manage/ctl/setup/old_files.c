@@ -126,7 +126,7 @@ static int import(const struct import_file *file)
 
     const int exit = file->role == IMPORT_RESERVATIONS
                          ? reservation_import_plan(&partial, file->name, file->plan)
-                         : lease_import_plan(&partial, file->name, file->plan);
+                         : lease_import_plan(&partial, file->name, file->plan, false);
 
     return exit == CTL_DONE && file->plan->n_notes[PLAN_PROBLEM] > 0 ? CTL_REFUSED : exit;
 }

@@ -215,6 +215,16 @@ static int add_account(const struct ctl_line *line)
     return self_run(SELF_WORDS("account", "add", "admin", "--role", "admin"), STDOUT_FILENO);
 }
 
+static bool has_lease_file(const struct old_files *files)
+{
+    for (unsigned i = 0; i < files->set.n; i++) {
+        if (files->set.at[i].n_leases > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int ctl_setup(const struct ctl_line *line)
 {
     struct old_files files;
@@ -242,6 +252,11 @@ int ctl_setup(const struct ctl_line *line)
     exit = exit == CTL_DONE ? add_receiver(line) : exit;
     exit = exit == CTL_DONE ? add_account(line) : exit;
     exit = exit == CTL_DONE ? switch_over_run(&order) : exit;
+    if (exit == CTL_DONE && has_lease_file(&files)) {
+        (void)puts(
+            "If the old server has run since you copied its lease file, stop it, and give the last "
+            "one to leasehold lease import.");
+    }
     free(settings);
     old_files_deinit(&files);
     if (exit == CTL_DONE) {

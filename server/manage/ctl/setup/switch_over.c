@@ -242,7 +242,9 @@ int switch_over_check_due(json_int_t *ret_settings_version)
     return exit != CTL_DONE || node_home_is_unfinished((uint64_t)*ret_settings_version)
                ? exit
                : ctl_fail(
-                     CTL_REFUSED, "this cluster is set up already; next step: leasehold status");
+                     CTL_REFUSED,
+                     "this cluster is set up already; next step: leasehold status, or leasehold "
+                     "lease import for a later lease file");
 }
 
 static int fail_drained(int exit)
