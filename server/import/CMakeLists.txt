@@ -125,6 +125,7 @@ add_library(import STATIC
   plan/validate.c
   plan/yaml.c
   rsc/binding.c
+  rsc/duties.c
   rsc/lease.c
   rsc/leases.c
   rsc/link.c

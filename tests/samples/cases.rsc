@@ -879,8 +879,8 @@ add address=10.7.0.6 disabled=yes mac-address=02:00:00:00:00:02 rate-limit=5M/5M
 8 left out: parent-queue=guests of a server: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 8 left out: brand-new=7 of a server
 11 left out: brand-new=8 of a network
-13 left out: address-lists=guests of a lease
-13 left out: rate-limit=5M/5M of a lease: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
+13 left out: address-lists=guests of 10.7.0.5: the client leaves that list, unless the router gets a fixed entry for it
+13 left out: rate-limit=5M/5M of 10.7.0.5: the client loses that limit, unless the router gets a queue for it
 13 changed: a host that is known by its identifier, which does not count in its network (match-client-id: no): the class client-13 knows it; with its hw-address it can have a reservation
 --- made
 networks:

@@ -328,9 +328,13 @@ def test_leases_are_exported_for_spreadsheets_and_routeros(cluster):
     assert out.splitlines()[0].startswith("address,network,state,hw_address,client_id,hostname,")
     assert out.splitlines()[1].startswith(f'"192.168.77.185","lan","bound","{mac(64)}",')
     code, out, err = ctl(cluster.nodes[1], "lease", "export", "--format", "rsc", "--where", "address=192.168.77.185")
-    assert code == 0 and "server= must name a server of the router" in err
-    assert out == ("/ip dhcp-server lease\n:do { add address=192.168.77.185 comment=phone "
-                   f'mac-address={mac(64).upper()} server=lan }} on-error={{ :put "skipped 192.168.77.185" }}\n')
+    assert code == 0 and "--map SERVER=NETWORK names the right one" in err
+    address, hardware = "192.168.77.185", mac(64).upper()
+    add = f":do {{ add address={address} comment=phone mac-address={hardware}"
+    assert out == (f"/ip dhcp-server lease\n{add} server=lan }} on-error={{ "
+                   f':if ([:len [find where dynamic=no and address="{address}" and mac-address="{hardware}"]] > 0) '
+                   f'do={{ :put "exists already: {address}" }} '
+                   f'else={{ {add}; :put "added for all servers: {address}" }} on-error={{ :put "FAILED: {address}" }} }} }}\n')
     for what in (("lease", "export", "--where", "address=192.168.77.185"), ("reservation", "export")):
         for words, status, part in ((("rsc", "--map", "DHCP $1=lan"), 0, r' server="DHCP \$1" }'),
                                     (("rsc", "--map", "a=lan", "--map", "b=LAN"), 0, " server=all }"),

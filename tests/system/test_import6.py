@@ -162,8 +162,8 @@ def test_clients_of_dnsmasq_renew_with_the_cluster_and_go_on_to_routeros(tmp_pat
         binding = f"add address={LAN6}::66/128 duid=0x{duid_ll(printer).hex()} ia-type=na iaid=77 "
         assert binding + "life-time=2h server=lan\n" in done(node, "settings", "export", "rsc", "--ipv6")[0]
         bindings, _ = done(node, "lease", "export", "--ipv6", "--format", "rsc")
-        line = f':do {{ {binding}server=lan }} on-error={{ :put "skipped {LAN6}::66/128" }}\n'
-        assert line in bindings
+        line, = (line for line in bindings.splitlines(True) if line.startswith(f":do {{ {binding}server=lan }} on-error="))
+        assert f':put "FAILED: {LAN6}::66/128"' in line
         (tmp_path / "bindings.rsc").write_text(bindings.replace(line, ""))
         assert "imported: 1 reservations" in done(node, "lease", "import", "rsc", tmp_path / "bindings.rsc")[0]
         (tmp_path / "far.rsc").write_text("/ipv6 dhcp-server binding\n" + binding.replace(LAN6, "2001:db8:5"))

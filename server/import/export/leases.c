@@ -214,45 +214,66 @@ void lease_export_begin_rsc(struct lease_export *e)
     (void)fputs(e->is_ipv6 ? "/ipv6 dhcp-server binding\n" : "/ip dhcp-server lease\n", e->to);
 }
 
-/* Writes an active lease as a static one, because RouterOS can import no other kind. */
-bool lease_export_rsc(struct lease_export *e, const json_t *lease)
+static void write_rsc(FILE *to, const void *lease)
 {
     uint8_t buffer[2][LEASE_EXPORT_OCTETS_MAX];
     struct bytes mac = lease_export_octets(lease, "hw_address", buffer[0]);
-    const char *address = member_text(lease, "address");
 
-    if (!is_state(lease, "bound")) {
-        return true;
-    }
-    rsc_out_lease_begin(e->to, address);
     if (mac.n == 0) {
-        rsc_out_client_id(e->to, "client-id", lease_export_octets(lease, "client_id", buffer[1]));
+        rsc_out_client_id(to, "client-id", lease_export_octets(lease, "client_id", buffer[1]));
     }
-    rsc_out_pair(e->to, "comment", lease_export_hostname(lease));
-    rsc_out_hardware(e->to, "mac-address", mac);
-    rsc_out_lease_end(e->to, address, e->map, bytes_of_text(member_text(lease, "network")));
+    rsc_out_pair(to, "comment", lease_export_hostname(lease));
+    rsc_out_hardware(to, "mac-address", mac);
+}
+
+/* Writes an active lease as a static one, because RouterOS can import no other kind. */
+bool lease_export_rsc(struct lease_export *e, const json_t *lease)
+{
+    uint8_t buffer[LEASE_EXPORT_OCTETS_MAX];
+    const struct rsc_lease l = {
+        .address = member_text(lease, "address"),
+        .hw_address = lease_export_octets(lease, "hw_address", buffer),
+        .network = bytes_of_text(member_text(lease, "network")),
+        .map = e->map,
+        .write = write_rsc,
+        .data = lease,
+    };
+
+    if (is_state(lease, "bound")) {
+        rsc_out_lease(e->to, &l);
+    }
     return true;
+}
+
+static void write_rsc6(FILE *to, const void *lease)
+{
+    uint8_t buffer[LEASE_EXPORT_OCTETS_MAX];
+
+    rsc_out_pair(to, "comment", lease_export_hostname(lease));
+    rsc_out_hex(to, "duid", "0x", lease_export_octets(lease, "duid", buffer));
+    (void)fprintf(
+        to,
+        " ia-type=%s iaid=%lld",
+        member_number(lease, "prefix_length") == IP6_BITS ? "na" : "pd",
+        (long long)member_number(lease, "iaid"));
 }
 
 /* Writes an active IPv6 lease as a static binding. */
 bool lease_export_rsc6(struct lease_export *e, const json_t *lease)
 {
-    uint8_t buffer[LEASE_EXPORT_OCTETS_MAX];
-    long long length = json_integer_value(json_object_get(lease, "prefix_length"));
+    const long long length = member_number(lease, "prefix_length");
     char address[PREFIX6_TEXT_MAX];
+    const struct rsc_lease l = {
+        .address = address,
+        .network = bytes_of_text(member_text(lease, "network")),
+        .map = e->map,
+        .write = write_rsc6,
+        .data = lease,
+    };
 
-    if (!is_state(lease, "bound")) {
-        return true;
-    }
     (void)snprintf(address, sizeof address, "%s/%lld", member_text(lease, "address"), length);
-    rsc_out_lease_begin(e->to, address);
-    rsc_out_pair(e->to, "comment", lease_export_hostname(lease));
-    rsc_out_hex(e->to, "duid", "0x", lease_export_octets(lease, "duid", buffer));
-    (void)fprintf(
-        e->to,
-        " ia-type=%s iaid=%lld",
-        length == IP6_BITS ? "na" : "pd",
-        (long long)json_integer_value(json_object_get(lease, "iaid")));
-    rsc_out_lease_end(e->to, address, e->map, bytes_of_text(member_text(lease, "network")));
+    if (is_state(lease, "bound")) {
+        rsc_out_lease(e->to, &l);
+    }
     return true;
 }

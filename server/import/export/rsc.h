@@ -8,14 +8,9 @@
 
 /* Scripts for RouterOS. */
 
-#define EXPORT_RSC_ADVICE                                                                  \
-    "server= must name a server of the router: if it is not called like its network, add " \
-    "--map SERVER=NETWORK"
-
-/* Writes @n reservations as static leases with their options. What RouterOS cannot express is
- * printed to @notes, such as DUIDs, host names, and hardware other than Ethernet. */
-void export_rsc_reservations(
-    FILE *to, FILE *notes, struct rsc_map map, const struct stored_reservation *all, size_t n);
+#define EXPORT_RSC_ADVICE                                                                        \
+    "if the router has no server that is called like a network, the script adds its leases for " \
+    "all servers; --map SERVER=NETWORK names the right one"
 
 /*
  * Exports the IPv6 settings as a script for RouterOS 7.17 or later.

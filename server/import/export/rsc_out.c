@@ -1,5 +1,6 @@
 #include "server/import/export/rsc_out.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -106,18 +107,45 @@ static struct bytes server_of(struct rsc_map map, struct bytes network)
     return n > 1 ? bytes_of_text("all") : server;
 }
 
-void rsc_out_lease_begin(FILE *to, const char *address)
+static void write_add(FILE *to, const struct rsc_lease *l)
 {
     (void)fputs(":do { add", to);
-    rsc_out_pair(to, "address", address);
+    rsc_out_pair(to, "address", l->address);
+    l->write(to, l->data);
 }
 
-void rsc_out_lease_end(FILE *to, const char *address, struct rsc_map map, struct bytes network)
+static void write_put(FILE *to, const char *what, const char *address)
 {
-    rsc_out_bytes(to, "server", server_of(map, network));
-    (void)fputs(" } on-error={ :put \"skipped ", to);
+    (void)fprintf(to, ":put \"%s: ", what);
     for (; *address != '\0'; address++) {
         write_octet(to, (unsigned char)*address);
     }
-    (void)fputs("\" }\n", to);
+    (void)fputc('"', to);
+}
+
+void rsc_out_lease(FILE *to, const struct rsc_lease *l)
+{
+    write_add(to, l);
+    rsc_out_bytes(to, "server", server_of(l->map, l->network));
+    (void)fputs(" } on-error={ :if ([:len [find where dynamic=no and", to);
+    rsc_out_quoted(to, "address", bytes_of_text(l->address));
+    if (l->hw_address.n > 0) {
+        char mac[3 * UINT8_MAX + 1];
+
+        (void)bytes_format_hex(l->hw_address, ':', mac, sizeof mac);
+        for (char *c = mac; *c != '\0'; c++) {
+            *c = (char)toupper((unsigned char)*c);
+        }
+        (void)fputs(" and", to);
+        rsc_out_quoted(to, "mac-address", bytes_of_text(mac));
+    }
+    (void)fputs("]] > 0) do={ ", to);
+    write_put(to, "exists already", l->address);
+    (void)fputs(" } else={ ", to);
+    write_add(to, l);
+    (void)fputs("; ", to);
+    write_put(to, "added for all servers", l->address);
+    (void)fputs(" } on-error={ ", to);
+    write_put(to, "FAILED", l->address);
+    (void)fputs(" } } }\n", to);
 }

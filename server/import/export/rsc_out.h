@@ -40,9 +40,22 @@ struct rsc_map {
 
 bool rsc_maps_to(const char *entry, struct bytes network);
 
-/* These enclose the other properties of a lease. They catch the error for one that the router has
- * already, at which /import would stop. */
-void rsc_out_lease_begin(FILE *to, const char *address);
-void rsc_out_lease_end(FILE *to, const char *address, struct rsc_map map, struct bytes network);
+struct rsc_lease {
+    const char *address;
+    struct bytes hw_address; /* may be empty */
+    struct bytes network;
+    struct rsc_map map;
+    void (*write)(FILE *to, const void *data); /* its properties but the address and the server */
+    const void *data;
+};
+
+/*
+ * Writes a line that adds a lease or binding, and at whose failure /import does not stop.
+ *
+ * RouterOS tells upper from lower case, and two routers may call their servers differently. So if
+ * the router refuses a lease that it does not have yet, the line tries again for all servers. It
+ * prints what has happened, unless the first try succeeded.
+ */
+void rsc_out_lease(FILE *to, const struct rsc_lease *l);
 
 #endif

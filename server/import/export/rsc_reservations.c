@@ -1,24 +1,16 @@
 #include "base/own.h"
 #include "proto/dhcp/message.h"
-#include "server/import/export/rsc.h"
 #include "server/import/export/rsc_out.h"
+#include "server/import/rsc_script.h"
 #include "storage/settings/client_identity.h"
 
 /*
  * Writes reservations as static leases of RouterOS. Each distinct option value becomes an entry of
  * /ip dhcp-server option.
  *
- * The script prints and skips what the router refuses, such as a static lease that it still has.
  * The export reports the lines that need RouterOS 7.21 because they match relay agent information,
  * and anything that a static lease cannot express, such as a global reservation.
  */
-
-struct reservation_export {
-    FILE *to, *notes;
-    struct rsc_map map;
-    json_t *options; /* maps option_key() to the name of its entry */
-    unsigned n_lines;
-};
 
 enum { OPTION_KEY_MAX = 16 + 2 * OPTION_VALUE_MAX };
 
@@ -30,8 +22,17 @@ static const char *option_key(const struct option_value *o, char out[OPTION_KEY_
     return out;
 }
 
+static void enter_menu(struct rsc_script *e, bool is_at_options)
+{
+    if (e->is_at_options != is_at_options) {
+        (void)fprintf(e->to, "/ip dhcp-server %s\n", is_at_options ? "option" : "lease");
+        e->n_lines++;
+    }
+    e->is_at_options = is_at_options;
+}
+
 /* Writes the entry for @o, unless an earlier reservation has the same. */
-static void write_option(struct reservation_export *e, const struct option_value *o)
+static void write_option(struct rsc_script *e, const struct option_value *o)
 {
     char key[OPTION_KEY_MAX];
     char entry[64];
@@ -39,10 +40,7 @@ static void write_option(struct reservation_export *e, const struct option_value
     if (o->withheld || json_object_get(e->options, option_key(o, key)) != NULL) {
         return;
     }
-    if (json_object_size(e->options) == 0) {
-        (void)fputs("/ip dhcp-server option\n", e->to);
-        e->n_lines++;
-    }
+    enter_menu(e, true);
     (void)snprintf(entry, sizeof entry, "leasehold-%zu", json_object_size(e->options) + 1);
     (void)json_object_set_new(e->options, key, json_string(entry));
     (void)fprintf(e->to, "add code=%u", o->code);
@@ -54,7 +52,7 @@ static void write_option(struct reservation_export *e, const struct option_value
 }
 
 /* Writes " dhcp-option=a,b" with the names of the option entries. */
-static void write_option_names(struct reservation_export *e, struct option_list options)
+static void write_option_names(const struct rsc_script *e, struct option_list options)
 {
     char key[OPTION_KEY_MAX];
     unsigned n = 0;
@@ -70,21 +68,19 @@ static void write_option_names(struct reservation_export *e, struct option_list 
     }
 }
 
-/* Returns why @s cannot become a static lease of RouterOS, or NULL if it can. */
-static const char *why_not(const struct stored_reservation *s)
+/* Returns why @r cannot become a static lease of RouterOS, or NULL if it can. */
+static const char *why_not(const struct reservation *r, bool is_ipv6_alone)
 {
-    const struct reservation *r = s->value;
-
-    return s->subnet == NULL && !r->is_global                   ? "it is for IPv6"
+    return is_ipv6_alone                                        ? "it is for IPv6"
            : ip4_is_any(r->address)                             ? "it has no address"
            : r->duid.n > 0                                      ? "it matches by DUID"
            : r->hw_type != 0 && r->hw_type != HARDWARE_ETHERNET ? "its hardware is no Ethernet"
                                                                 : NULL;
 }
 
-static void print_left_out(FILE *notes, const struct stored_reservation *s)
+static void print_left_out(
+    FILE *notes, const struct reservation *r, struct bytes network, const char *why)
 {
-    const struct reservation *r = s->value;
     char name[PREFIX6_TEXT_MAX];
 
     if (!ip4_is_any(r->address)) {
@@ -100,9 +96,9 @@ static void print_left_out(FILE *notes, const struct stored_reservation *s)
         name,
         name[0] == '\0' ? "" : " ",
         r->is_global ? "every network" : "network ",
-        r->is_global ? 0 : (int)s->network->name.n,
-        r->is_global ? "" : (const char *)s->network->name.at,
-        why_not(s));
+        r->is_global ? 0 : (int)network.n,
+        r->is_global ? "" : (const char *)network.at,
+        why);
 }
 
 static bool withholds(struct option_list options)
@@ -140,20 +136,39 @@ static void print_missing(FILE *notes, const struct reservation *r, const char *
     }
 }
 
-static void write_lease(struct reservation_export *e, const struct stored_reservation *s)
-{
-    const struct reservation *r = s->value;
-    char address[IP4_TEXT_MAX];
+struct static_lease {
+    const struct rsc_script *script;
+    const struct reservation *value;
+};
 
-    rsc_out_lease_begin(e->to, ip4_format(r->address, address));
+static void write_properties(FILE *to, const void *data)
+{
+    const struct static_lease *l = data;
+    const struct reservation *r = l->value;
+
     /* Always in hex, because RouterOS would misread text that consists of hex digits. */
-    rsc_out_hex(e->to, "agent-circuit-id", "", r->circuit_id);
-    rsc_out_hex(e->to, "agent-remote-id", "", r->remote_id);
-    rsc_out_client_id(e->to, "client-id", r->client_id);
-    rsc_out_bytes(e->to, "comment", r->comment);
-    write_option_names(e, r->options);
-    rsc_out_hardware(e->to, "mac-address", r->hw_address);
-    rsc_out_lease_end(e->to, address, e->map, s->network->name);
+    rsc_out_hex(to, "agent-circuit-id", "", r->circuit_id);
+    rsc_out_hex(to, "agent-remote-id", "", r->remote_id);
+    rsc_out_client_id(to, "client-id", r->client_id);
+    rsc_out_bytes(to, "comment", r->comment);
+    write_option_names(l->script, r->options);
+    rsc_out_hardware(to, "mac-address", r->hw_address);
+}
+
+static void write_lease(struct rsc_script *e, const struct reservation *r, struct bytes network)
+{
+    char address[IP4_TEXT_MAX];
+    const struct rsc_lease lease = {
+        .address = ip4_format(r->address, address),
+        .hw_address = r->hw_address,
+        .network = network,
+        .map = { e->map, e->n_map },
+        .write = write_properties,
+        .data = &(struct static_lease){ e,      r        },
+    };
+
+    enter_menu(e, false);
+    rsc_out_lease(e->to, &lease);
     e->n_lines++;
     print_missing(e->notes, r, address);
     if (r->circuit_id.n + r->remote_id.n > 0) {
@@ -166,26 +181,30 @@ static void write_lease(struct reservation_export *e, const struct stored_reserv
     }
 }
 
-void export_rsc_reservations(
-    FILE *to, FILE *notes, struct rsc_map map, const struct stored_reservation *all, size_t n)
+void rsc_script_begin(struct rsc_script *s)
 {
-    struct reservation_export e = {
-        .to = to, .notes = notes, .map = map, .options = json_object()
-    };
+    s->options = json_object();
+    s->n_lines = 0;
+    s->is_at_options = true;
+    enter_menu(s, false);
+}
 
-    for (const struct stored_reservation *s = all; s < all + n; s++) {
-        for (unsigned i = 0; why_not(s) == NULL && i < s->value->options.n; i++) {
-            write_option(&e, &s->value->options.at[i]);
-        }
+void rsc_script_add(
+    struct rsc_script *s, const struct reservation *r, struct bytes network, bool is_ipv6_alone)
+{
+    const char *refusal = why_not(r, is_ipv6_alone);
+
+    if (refusal != NULL) {
+        print_left_out(s->notes, r, network, refusal);
+        return;
     }
-    (void)fputs("/ip dhcp-server lease\n", to);
-    e.n_lines++;
-    for (const struct stored_reservation *s = all; s < all + n; s++) {
-        if (why_not(s) == NULL) {
-            write_lease(&e, s);
-        } else {
-            print_left_out(notes, s);
-        }
+    for (unsigned i = 0; i < r->options.n; i++) {
+        write_option(s, &r->options.at[i]);
     }
-    json_decref(e.options);
+    write_lease(s, r, network);
+}
+
+void rsc_script_end(struct rsc_script *s)
+{
+    json_decref(s->options);
 }

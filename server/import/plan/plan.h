@@ -330,6 +330,8 @@ struct plan {
     unsigned n_requestors;               /* including those that did not fit */
     struct plan_own_address *own_addresses;
     struct plan_old_server *old_servers; /* the last one first */
+    /* RouterOS: these keep the address lists and queues of static leases; the last one first */
+    struct plan_name *router_commands;
     bool gave_own_router, gave_own_dns;  /* the old server named itself as these by default */
     struct plan_name *without_dns;      /* the subnets that the old server gave no DNS on purpose */
     struct name_index static_leases;    /* all that the exports have, by rsc_lease_key() */

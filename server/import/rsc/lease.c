@@ -406,6 +406,9 @@ static void take_lease(struct rsc_import *in, const struct rsc_command *c)
     take_values(in, c, &made);
     take_time(in, c, &made);
     add_reservation(in, c, &made);
+    if (!ip4_is_any(made.address)) {
+        rsc_keep_duties(in, c, &made);
+    }
     plan_note(in->plan, PLAN_TAKEN, c->line, "a lease");
 }
 

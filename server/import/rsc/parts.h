@@ -19,6 +19,7 @@
  * matcher.c  matchers, which become classes
  * lease.c    static leases, which become reservations
  * router.c   the rest of the router: its interfaces, and other users of its pools
+ * duties.c   its scripts, and the address lists and queues of static leases
  * others.c   the static leases of further exports
  * server6.c  DHCPv6 servers with their pools and options
  * pool6.c    the prefix of an IPv6 pool, which may come from the provider
@@ -117,6 +118,14 @@ void rsc_survey_router(struct rsc_import *in);
 
 /* Takes the addresses of the routers, and of the first one's other services, out of the pools. */
 void rsc_cede_to_router(struct rsc_import *in);
+
+/* Reports the scripts in @c that work with a DHCP server. Returns whether it has any. */
+bool rsc_note_scripts(struct rsc_import *in, const struct rsc_command *c);
+
+/* Reports the address lists and the rate limit of @lease, which has become @r with an address, and
+ * adds the commands that keep them to the plan. */
+void rsc_keep_duties(
+    struct rsc_import *in, const struct rsc_command *lease, const struct plan_reservation *r);
 
 /* --- servers --- */
 

@@ -43,7 +43,8 @@
  *
  * The report names a bridge with `dhcp-snooping` or `vlan-filtering`. The router's own server was
  * on the bridge itself, but a node is behind a port, which then needs `trusted=yes` or the right
- * `pvid`.
+ * `pvid`. It also names each script that works with a DHCP server, and gives the commands that
+ * keep the `address-lists` and the `rate-limit` of a static lease.
  *
  * Defaults are those of the RouterOS version in the export's header. If there is no header and the
  * servers have `disabled=no`, the import assumes version 6 and says so.
@@ -185,7 +186,9 @@ static int keep(struct rsc_import *in, const struct rsc_command *c)
 
     if (list == NULL) {
         rsc_observe(in, c);
-        note_other(in, c);
+        if (!rsc_note_scripts(in, c)) {
+            note_other(in, c);
+        }
         return 0;
     }
     if ((list == &in->addresses || list == &in->addresses6 || list == &in->ntp_servers) &&

@@ -1,4 +1,4 @@
-// Offers the CSV files of the page Clients. import.js reads that of reservations back without loss.
+// Offers the files of the page Clients. import.js reads the CSV of reservations back without loss.
 
 import { ask } from "./ask.js";
 import { download, save } from "./csv.js";
@@ -22,6 +22,14 @@ async function saveAll() {
   return download("reservations.csv", forSpreadsheet(pages));
 }
 
+/** @returns {Promise<{told: string}>} */
+async function saveScript() {
+  /** @type {{ rsc: string, notes: string }} */
+  const { rsc, notes } = await ask("/v1/reservations:export?rsc=yes");
+  const { told } = download("static.rsc", [rsc, notes.replace(/^(?=.)/gm, "# ")], "text/x-rsc");
+  return { told: notes ? `${told} Its last lines say what RouterOS cannot take over.` : told };
+}
+
 /**
  * @param {string} label
  * @param {string} purpose
@@ -42,10 +50,12 @@ function choice(label, purpose, work) {
 export function askToExport(filter, total) {
   const { search } = filter;
   const leases = { ...search && { search }, ...state.status.ipv6 && { family: "all" } };
-  explain("Export a CSV file",
+  explain("Export a file",
     total > CLIENTS_MAX ? h("p", {}, `To export this list, narrow it to ${count(CLIENTS_MAX)}.`)
       : choice("This list", "A row for each of its clients.", () => save("machines", filter)),
     choice("All reservations", "With all their fields, to edit and import again.", saveAll),
     choice("Leases", `A row for each lease${search && " that the search finds"}, with its times.`,
-      () => save("leases", leases)));
+      () => save("leases", leases)),
+    choice("Script for RouterOS", "The reservations as static leases, for the way back.",
+      saveScript));
 }

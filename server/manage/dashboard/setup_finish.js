@@ -14,7 +14,7 @@ import {
   DASHBOARD_PATH, folded, form, openDashboard, pause, report, screen, settled, step, warning,
 } from "./setup_parts.js";
 import { commandsFor, serverAddresses } from "./setup_routers.js";
-import { forgetStep, stepsOf, turnTo } from "./setup_steps.js";
+import { forgetStep, stepsOf, turnTo, unsavedIn } from "./setup_steps.js";
 import { isSingle, state } from "./state.js";
 import { field } from "./tell.js";
 import { listed } from "./words.js";
@@ -25,6 +25,7 @@ const POLL_MS = 250;
 const members = h("div", { class: "stack" });
 const commands = h("div", { class: "stack" });
 const notified = h("div", { class: "stack" });
+const receiverPlace = h("div", { class: "stack" });
 let commandsShown = "";
 
 /** @param {any} member */
@@ -55,20 +56,20 @@ export function showProgress() {
 }
 
 function receiverTask() {
-  const place = h("div", { class: "stack" });
   /** @param {...string} names */
-  const showSaved = (...names) =>
-    [place, notified].forEach((one) => draw(one, settled(`Alerts go to ${listed(names)}`)));
+  const showSaved = (...names) => [receiverPlace, notified]
+    .forEach((one) => draw(one, settled(`Alerts go to ${listed(names)}`)));
   /** @param {string} name */
   const onSaved = (name) => {
     showSaved(name);
     turnTo("More nodes");
   };
-  draw(place, h("p", { class: "quiet" }, "Clients do not notice when a node fails. You should."),
+  draw(receiverPlace,
+    h("p", { class: "quiet" }, "Clients do not notice when a node fails. You should."),
     receiverForm({ onSaved }));
   busyWith(ask("/v1/receivers").then(({ receivers }) =>
     receivers.length > 0 && showSaved(...receivers.map((/** @type {any} */ r) => r.name))));
-  return place;
+  return receiverPlace;
 }
 
 const nodeTask = () => [
@@ -130,6 +131,9 @@ function switchTask() {
     }
     if (plan.undecided !== "") {
       throw new Error(`first decide this under "Network": ${plan.undecided}`);
+    }
+    if (unsavedIn(receiverPlace)) {
+      throw new Error("first save or clear what you have typed under \"Who is notified\"");
     }
     const { settings, files, charset } = plan;
     const isForced = force.checked && !override.hidden;

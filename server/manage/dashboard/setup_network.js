@@ -7,7 +7,7 @@ import {
   folded, readUpload, refusalOf, report, revealRefusal, settled, step, VERBATIM,
 } from "./setup_parts.js";
 import { hasPairKey, PAIR_KEY, PAIR_LEVEL, PAIR_PROMISE } from "./pair.js";
-import { isOpen, reviewOf } from "./setup_review.js";
+import { isOpen, presumedAnswers, reviewOf } from "./setup_review.js";
 import { redraw, state } from "./state.js";
 import { field } from "./tell.js";
 import { plural, sentence } from "./words.js";
@@ -181,18 +181,24 @@ function show(result) {
     result.report.length > 0 && folded("Full report", report(result.report)));
 }
 
+/** @returns {Promise<any>} the result of the step `review` */
+async function askForReview() {
+  const { files } = plan;
+  const { charset } = answers;
+  listFiles();
+  keepDraft();
+  const result = await step("review", { answers, files, charset, settings: edited, partial: true });
+  const presumed = presumedAnswers(result.questions, answers);
+  Object.assign(answers, presumed);
+  return Object.keys(presumed).length > 0 ? askForReview() : result;
+}
+
 /**
  * Makes a change, after those before it, and has the node check the result.
  * @param {() => unknown} change
  */
 function review(change) {
-  plan.checked = plan.checked.then(change).then(() => {
-    const { files } = plan;
-    const { charset } = answers;
-    listFiles();
-    keepDraft();
-    return step("review", { answers, files, charset, settings: edited, partial: true });
-  }).then(async (result) => {
+  plan.checked = plan.checked.then(change).then(askForReview).then(async (result) => {
     await afterClick();
     show(result);
   }).catch((error) => {

@@ -71,6 +71,18 @@ function suggestionOf({ backup, suggestion }) {
   return twin ? String(twin.node) : suggestion;
 }
 
+/** @param {Question} q */
+const isOfBackup = (q) => Boolean(q.backup && q.label);
+
+/**
+ * A router that waited stays the backup, unless its owner takes the tick away.
+ * @param {Question[]} questions
+ * @param {Record<string, string>} given
+ * @returns {Record<string, string>} the answers that are still to be given for him
+ */
+export const presumedAnswers = (questions, given) => Object.fromEntries(questions
+  .filter((q) => isOfBackup(q) && !given[q.id]).map((q) => [q.id, suggestionOf(q)]));
+
 /** @type {(q: Question, replies: Replies) => HTMLElement} */
 function backupCard(q, { answer }) {
   const { file, name = `The router of ${file}`, delay } = q.backup;
@@ -89,9 +101,6 @@ function backupCard(q, { answer }) {
 
 /** @type {(q: Question, replies: Replies) => HTMLElement} */
 function questionCard(q, replies) {
-  if (q.backup && q.label) {
-    return backupCard(q, replies);
-  }
   const kind = isOpen(q) && (q.needed || !q.label) ? "needed" : "";
   return h("div", { class: `question ${kind}`, role: "group", "aria-label": q.title },
     h("strong", {}, q.title),
@@ -102,17 +111,19 @@ function questionCard(q, replies) {
 
 /** @type {(questions: Question[], replies: Replies) => unknown} */
 function decisions(questions, replies) {
-  const open = questions.filter(isOpen);
-  const decided = questions.filter((q) => !isOpen(q));
+  const others = questions.filter((q) => !isOfBackup(q));
+  const open = others.filter(isOpen);
+  const decided = others.filter((q) => !isOpen(q));
   const suggested = open.filter((q) => q.label && q.suggestion && !q.error);
   const useAll = () =>
-    replies.fillIn(Object.fromEntries(suggested.map((q) => [q.id, suggestionOf(q)])));
+    replies.fillIn(Object.fromEntries(suggested.map((q) => [q.id, q.suggestion])));
   return [
     open.length > 0 && h("div", { class: "pair" }, h("h3", {}, "To decide"),
       suggested.length > 1 && button(`Use all ${suggested.length} suggestions`, useAll)),
     open.length > 0
       && h("div", { class: "tiles" }, open.slice(0, SHOWN).map((q) => questionCard(q, replies))),
     open.length > SHOWN && h("p", {}, `${plural(open.length - SHOWN, "more question")} to come.`),
+    questions.filter(isOfBackup).map((q) => backupCard(q, replies)),
     decided.length > 0 && folded("Your answers", decided.map((q) => questionCard(q, replies)))];
 }
 

@@ -7,7 +7,12 @@ import { naming } from "./verbatim.js";
 
 /**
  * A member of `commands` in the review; see server/manage/ctl/setup/router_commands.h.
- * @typedef {{ file: string, name?: string, servers: string[], relays: string[] }} Router
+ * @typedef {object} Router
+ * @property {string} file
+ * @property {string} [name]
+ * @property {string[]} servers
+ * @property {string[]} relays
+ * @property {string[]} duties
  */
 
 /** @returns {string[]} the addresses of the nodes that answer clients */
@@ -16,9 +21,9 @@ export const serverAddresses = () => state.status.members
   .map((/** @type {any} */ m) => m.address.split(":")[0]);
 
 /** @param {Router} router */
-function scriptOf({ file, name, servers, relays }) {
+function scriptOf({ file, name, servers, relays, duties }) {
   const lines = [...servers,
-    ...relays.map((command) => `${command} dhcp-server=${serverAddresses()}`)];
+    ...relays.map((command) => `${command} dhcp-server=${serverAddresses()}`), ...duties];
   const script = h("pre", { class: "script" }, lines.map((line) => h("code", {}, `${line}\n`)));
   return h("div", { class: "router", role: "group", "aria-label": name ?? file },
     h("p", { class: "pair" },
@@ -28,12 +33,14 @@ function scriptOf({ file, name, servers, relays }) {
 
 /** @param {Router[]} all */
 export function commandsFor(all) {
-  const routers = all.filter(({ servers, relays }) => servers.length + relays.length > 0);
+  const routers = all.filter((r) => r.servers.length + r.relays.length + r.duties.length > 0);
   const hasRelays = routers.some((router) => router.relays.length > 0);
   const whose = routers.length > 1 ? "each router's" : "the router's";
   return routers.length > 0 && [
     h("p", {}, `Paste this into ${whose} terminal. It turns off the imported DHCP servers`,
-      hasRelays && ", and relays the other networks to the nodes", "."),
+      hasRelays && ", and relays the other networks to the nodes", ".",
+      routers[0].duties.length > 0
+        && " It also keeps the address lists and speed limits of your static leases."),
     hasRelays && serverAddresses().length === 1
       && h("p", {}, "If you want a second server, add it first, so that the relays name it too."),
     routers.map(scriptOf),

@@ -25,6 +25,13 @@ export function turnTo(title) {
   scrollTo(0, 0);
 }
 
+/**
+ * Returns a form in which something was typed, and not saved yet.
+ * @param {HTMLElement} place
+ */
+export const unsavedIn = (place) => [...place.querySelectorAll("form")].find((form) =>
+  [...form.querySelectorAll("input")].some((input) => input.type !== "checkbox" && input.value));
+
 export const forgetStep = () => sessionStorage.removeItem(STEP_KEY);
 
 /**
@@ -34,8 +41,12 @@ export const forgetStep = () => sessionStorage.removeItem(STEP_KEY);
 export function stepsOf(contents) {
   steps = Object.entries(contents).map(([title, content], i, all) => {
     const [next] = all[i + 1] ?? [];
+    const goOn = () => {
+      const form = unsavedIn(section); // turns the page itself, once it is saved
+      return form ? form.requestSubmit() : turnTo(next);
+    };
     const section = h("section", { class: "card task" }, h("h2", { tabindex: -1 }, title), content,
-      next && h("p", { class: "row end onward" }, button("Next", () => turnTo(next), "main")));
+      next && h("p", { class: "row end onward" }, button("Next", goOn, "main")));
     return { title, section };
   });
   show(Math.min(Number(sessionStorage.getItem(STEP_KEY)) || 0, steps.length - 1));

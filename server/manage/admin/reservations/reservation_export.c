@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "server/config/values.h"
+#include "server/import/rsc_script.h"
 #include "server/manage/admin/reservations/reservation_csv_write.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
@@ -100,15 +101,47 @@ static void answer_page(
     free(csv);
 }
 
+static void add_static_lease(void *script, const struct reservation_copy *r)
+{
+    rsc_script_add(script, &r->single.value, r->network, r->single.is_ipv6_alone);
+}
+
+/* The script is not paged, because its options are numbered throughout. */
+static void answer_script(
+    const struct http_request *request, struct http_answer *answer, struct reservation_scan scan)
+{
+    char *text = NULL, *notes = NULL;
+    size_t n_text = 0, n_notes = 0;
+    struct rsc_script script = { .to = open_memstream(&text, &n_text),
+                                 .notes = open_memstream(&notes, &n_notes) };
+    bool is_whole = script.to != NULL && script.notes != NULL;
+
+    if (is_whole) {
+        scan.visit = add_static_lease;
+        scan.data = &script;
+        rsc_script_begin(&script);
+        is_whole = reservations_scan(request, answer, &scan, SIZE_MAX);
+        rsc_script_end(&script);
+    }
+    is_whole = script.to != NULL && fclose(script.to) == 0 && is_whole;
+    is_whole = script.notes != NULL && fclose(script.notes) == 0 && is_whole;
+    if (is_whole) {
+        http_answer_json(answer, MHD_HTTP_OK, json_pack("{s:s, s:s}", "rsc", text, "notes", notes));
+    }
+    free(text);
+    free(notes);
+}
+
 void api_export_reservations(const struct http_request *request, struct http_answer *answer)
 {
     const char *after = http_argument(request, "after");
     struct reservation_scan scan = { .version = 0 };
     bool only_added = false;
-    bool wants_csv = false, is_for_spreadsheet = false;
+    bool wants_csv = false, is_for_spreadsheet = false, wants_script = false;
 
     if (!handler_read_flag(request, answer, "added", &only_added) ||
         !handler_read_flag(request, answer, "csv", &wants_csv) ||
+        !handler_read_flag(request, answer, "rsc", &wants_script) ||
         !handler_read_flag(request, answer, "spreadsheet", &is_for_spreadsheet)) {
         return;
     }
@@ -121,6 +154,10 @@ void api_export_reservations(const struct http_request *request, struct http_ans
         handler_query_error(answer, ROWS_BUSY, NULL);
         return;
     }
-    answer_page(request, answer, scan, wants_csv || is_for_spreadsheet, is_for_spreadsheet);
+    if (wants_script) {
+        answer_script(request, answer, scan);
+    } else {
+        answer_page(request, answer, scan, wants_csv || is_for_spreadsheet, is_for_spreadsheet);
+    }
     query_gate_leave(request->gate);
 }

@@ -234,6 +234,9 @@ static bool copy_one(void *data, const struct placed_reservation *p)
     *r = (struct reservation_copy){ .id = reservation_view_id(p),
                                     .version = p->row == NULL ? 0 : p->row->version,
                                     .single = reservation_single(p) };
+    if (p->network != NULL) {
+        r->network = arena_copy(&call->arena, p->network->name);
+    }
     call->arena.is_exhausted |=
         reservation_encode(&r->single.value, &call->arena, &r->encoded) != 0;
     return ++c->n < c->max;

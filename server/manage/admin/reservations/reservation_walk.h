@@ -85,6 +85,7 @@ struct reservation_copy {
     uint64_t version; /* likewise, but 0 in the settings: the scan has their version */
     struct single_reservation single;
     struct bytes encoded; /* of single.value */
+    struct bytes network; /* its name; empty for a global one */
 };
 
 struct reservation_scan {

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "server/import/export/rsc.h"
+#include "server/import/rsc_script.h"
 #include "server/manage/admin/reservations/reservation_csv_write.h"
 #include "server/manage/ctl/api/stored_reservations.h"
 #include "server/manage/ctl/import/import_file.h"
@@ -28,6 +29,23 @@ static bool write_csv(FILE *to, const struct stored_reservations *all, bool is_f
     return is_written;
 }
 
+static void write_rsc(FILE *to, const struct ctl_line *line, const struct stored_reservations *all)
+{
+    struct rsc_script script = {
+        .to = to, .notes = stderr, .map = line->map, .n_map = line->n_map
+    };
+
+    rsc_script_begin(&script);
+    for (const struct stored_reservation *s = all->at; s < all->at + all->n; s++) {
+        rsc_script_add(
+            &script,
+            s->value,
+            s->network == NULL ? bytes_of(NULL, 0) : s->network->name,
+            s->subnet == NULL && !s->value->is_global);
+    }
+    rsc_script_end(&script);
+}
+
 int ctl_reservation_export(const struct ctl_line *line)
 {
     const char *format = line->values[CTL_OPTION_FORMAT];
@@ -50,8 +68,7 @@ int ctl_reservation_export(const struct ctl_line *line)
         exit = to == NULL ? CTL_REFUSED : exit;
     }
     if (to != NULL && !is_csv) {
-        export_rsc_reservations(
-            to, stderr, (struct rsc_map){ line->map, line->n_map }, all.at, all.n);
+        write_rsc(to, line, &all);
         if (line->n_map == 0) {
             (void)ctl_fail(0, EXPORT_RSC_ADVICE);
         }

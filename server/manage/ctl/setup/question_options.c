@@ -185,6 +185,32 @@ static bool is_resolver(const struct asking *a, struct ip4 address)
     return !ip4_is_local_resolver(address);
 }
 
+/* A node in a container asks its own router. Returns @list with the routers' addresses in the subnet
+ * at hand in the place of that one, so that the clients have a DNS server while it is down. */
+static struct clients_addresses with_both_routers(
+    const struct asking *a, const struct clients_addresses *list)
+{
+    const struct old_servers s = old_servers_of(a);
+    const struct clients_addresses *routers = s.vrrp.n > 0 ? &s.vrrp : &s.own;
+    struct clients_addresses better = { .n = 0 };
+
+    for (unsigned i = 0; i < list->n; i++) {
+        const struct plan_own_address *o = a->files->plan->own_addresses;
+
+        while (o != NULL && (o->is_vrrp || !ip4_equal(o->address, list->at[i]))) {
+            o = o->next;
+        }
+        if (o == NULL || (s.vrrp.n == 0 && s.own.n < 2)) {
+            add(&better, list->at[i]);
+            continue;
+        }
+        for (unsigned k = 0; k < routers->n; k++) {
+            add(&better, routers->at[k]);
+        }
+    }
+    return better;
+}
+
 /* If the old server was the DNS server, another one would bypass its filters and local names. */
 static struct clients_addresses suggest_resolvers(const struct asking *a)
 {
@@ -199,6 +225,7 @@ static struct clients_addresses suggest_resolvers(const struct asking *a)
     }
     if (list.n == 0 && !a->files->plan->gave_own_dns) {
         list.n = host_resolvers(list.at);
+        list = with_both_routers(a, &list);
     }
     return list;
 }

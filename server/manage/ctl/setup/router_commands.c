@@ -167,6 +167,17 @@ static json_t *servers_of(
     return servers;
 }
 
+/* Each router gets those of all static leases, since either may route a client. */
+static json_t *duties_of(const struct import_set *set)
+{
+    json_t *duties = json_array();
+
+    for (const struct plan_name *c = set->plan->router_commands; c != NULL; c = c->next) {
+        (void)json_array_insert_new(duties, 0, json_string(c->name));
+    }
+    return duties;
+}
+
 json_t *router_commands(const struct import_set *set, const struct settings *settings)
 {
     json_t *routers = json_array();
@@ -176,7 +187,7 @@ json_t *router_commands(const struct import_set *set, const struct settings *set
             (void)json_array_append_new(
                 routers,
                 json_pack(
-                    "{s:s, s:s*, s:o, s:o}",
+                    "{s:s, s:s*, s:o, s:o, s:o}",
                     "file",
                     f->name,
                     "name",
@@ -184,7 +195,9 @@ json_t *router_commands(const struct import_set *set, const struct settings *set
                     "servers",
                     servers_of(set, f, settings),
                     "relays",
-                    relays_of(set, f, settings)));
+                    relays_of(set, f, settings),
+                    "duties",
+                    duties_of(set)));
         }
     }
     return routers;

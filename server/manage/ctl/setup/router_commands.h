@@ -12,7 +12,8 @@
  * Returns an object for each router, with its `file`, its `name` if that is known, and commands:
  * - `servers` disable those of its running DHCPv4 servers whose clients @settings serve;
  * - `relays` are for each network of @settings in which the router has an address and this host has
- *   none. They lack `dhcp-server`, because more nodes may join before the switch-over.
+ *   none. They lack `dhcp-server`, because more nodes may join before the switch-over;
+ * - `duties` keep the address lists and rate limits of the static leases.
  */
 json_t *router_commands(const struct import_set *set, const struct settings *settings);
 
