@@ -875,12 +875,12 @@ add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1 brand-new=8
 add address=10.7.0.5 address-lists=guests client-id=1:2:3:4 mac-address=02:00:00:00:00:01 queue-type=default rate-limit=5M/5M server=lan
 add address=10.7.0.6 disabled=yes mac-address=02:00:00:00:00:02 rate-limit=5M/5M server=lan
 --- told
+13 left out: address-lists=guests of 10.7.0.5: the client leaves that list, unless the router gets a fixed entry for it; next step, when its DHCP server is off: /ip firewall address-list add list=guests address=10.7.0.5
+13 left out: rate-limit=5M/5M of 10.7.0.5: the client loses that limit, unless the router gets a queue for it; next step, when its DHCP server is off: /queue simple add name=lease-10.7.0.5 target=10.7.0.5/32 max-limit=5M/5M limit-at=5M/5M queue=default/default
 8 left out: lease-script=:log info $leaseActIP of a server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (MONITORING.md)
 8 left out: parent-queue=guests of a server: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 8 left out: brand-new=7 of a server
 11 left out: brand-new=8 of a network
-13 left out: address-lists=guests of 10.7.0.5: the client leaves that list, unless the router gets a fixed entry for it
-13 left out: rate-limit=5M/5M of 10.7.0.5: the client loses that limit, unless the router gets a queue for it
 13 changed: a host that is known by its identifier, which does not count in its network (match-client-id: no): the class client-13 knows it; with its hw-address it can have a reservation
 --- made
 networks:

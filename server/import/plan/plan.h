@@ -332,7 +332,7 @@ struct plan {
     struct plan_old_server *old_servers; /* the last one first */
     /* RouterOS: these keep the address lists and queues of static leases; the last one first */
     struct plan_name *router_commands;
-    bool gave_own_router, gave_own_dns;  /* the old server named itself as these by default */
+    bool gave_own_router, gave_own_dns; /* the old server named itself as these by default */
     struct plan_name *without_dns;      /* the subnets that the old server gave no DNS on purpose */
     struct name_index static_leases;    /* all that the exports have, by rsc_lease_key() */
     struct bytes recoded;               /* the text that best shows an encoding other than UTF-8 */

@@ -12,7 +12,9 @@
 /* A script may write a menu with spaces or slashes, and shorten its name. */
 static bool names_dhcp_server(struct bytes script)
 {
-    static const char *const menus[] = { "ip dhcp-se", "ip/dhcp-se", "ipv6 dhcp-se", "ipv6/dhcp-se" };
+    static const char *const menus[] = {
+        "ip dhcp-se", "ip/dhcp-se", "ipv6 dhcp-se", "ipv6/dhcp-se"
+    };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(menus) && script.n > 0; i++) {
         if (memmem(script.at, script.n, menus[i], strlen(menus[i])) != NULL) {
@@ -99,7 +101,9 @@ static void write_both_ways(FILE *to, const struct duty *d, const char *key, str
 
     if (value.n > 0) {
         rsc_out_pair(
-            to, key, strchr(text, '/') != NULL ? text : plan_text(d->in->plan, "%s/%s", text, text));
+            to,
+            key,
+            strchr(text, '/') != NULL ? text : plan_text(d->in->plan, "%s/%s", text, text));
     }
 }
 
