@@ -57,9 +57,9 @@ def set_up(owner, first, second):
     owner.follow_link(first)
     owner.create_cluster()
     owner.upload("a.rsc", "b.rsc", files=FILES)
-    owner.sees("address-lists=cameras", "The next server that you add then answers only if")
+    owner.sees('address-lists=cameras of "Камера: ворота" (192.168.40.13)', "The next server that you add then answers only if")
     assert len(owner.driver.find_elements("css selector", ".gets.lacking")) == 1  # the guests, who have no DNS server
-    owner.field("gw-b is the backup").click()
+    assert owner.field("gw-b is the backup").is_selected()
     owner.answer("dns-192.168.20.0/24", "9.9.9.9")
     owner.on(".pair:has(h3) button", lambda use_all: use_all.click())
     owner.misses("To decide")
@@ -70,7 +70,9 @@ def set_up(owner, first, second):
             f'/ip dhcp-server disable [find name="{server}"]' for server in ("lan", "guest", "phones", "cameras")] + [
             f"/ip dhcp-relay add name={network} interface={interface} local-address=192.168.{vlan}.{own} disabled=no"
             " dhcp-server=192.168.1.2,192.168.1.3" for network, interface, vlan in (
-                ("guest", "vlan20", 20), ("phones", "vlan30", 30), ("cameras", r'"\CA\E0\EC\E5\F0\FB \$1"', 40))]
+                ("guest", "vlan20", 20), ("phones", "vlan30", 30), ("cameras", r'"\CA\E0\EC\E5\F0\FB \$1"', 40))] + [
+            "/ip firewall address-list add list=cameras address=192.168.40.13"
+            r' comment="\CA\E0\EC\E5\F0\E0: \E2\EE\F0\EE\F2\E0"']
     owner.looks_right("setup-relays")
     owner.start_serving()
     owner.sees("Your cluster serves")
@@ -108,6 +110,10 @@ def import_new_comments(owner):
         for row in rows:
             row["comment"] = row["comment"].replace("Телефон", "Аппарат")
     owner.go("machines")
+    owner.click("Export")
+    owner.click("Script for RouterOS")
+    script = owner.saved("static.rsc")
+    assert script.count(" server=phones }") == 12 and "name=leasehold-1 value=0xc0a801fe" in script
     owner.click("Export")
     owner.click("All reservations")
     path = pathlib.Path(owner.folder, "edited.csv")

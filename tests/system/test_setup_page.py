@@ -51,7 +51,7 @@ def test_three_empty_nodes_become_two_servers_and_a_witness(office):
             person.misses("Topic URL", "Add a server", "Start serving")
             person.click("Next")
             person.fill("Topic URL", "http://127.0.0.1:8080/dhcp")
-            person.click("Test and save")
+            person.click("Next")  # like "Test and save"
             person.sees("Alerts go to")
             assert receiver.requests
             person.add("server", second, 2, "192.168.1.3")
@@ -123,8 +123,8 @@ def test_two_routers_become_a_cluster(office):
     assert {last: address_of(office, last) for last in static} == static
     assert wait_for(lambda: sql("select state from lease where hold & 15 = 1").count("bound") == 4)
     page = Page("guides/ROUTEROS.md")
-    second.sh(page.block("leasehold reservation export").replace("/tmp/", ""))
-    assert f"address={static[1]} " in second.sh("cat static.rsc") and f"address={dynamic[10]} " in second.sh("cat leases.rsc")
+    assert f"address={static[1]} " in second.sh("leasehold reservation export --format rsc")
+    assert f"address={dynamic[10]} " in second.sh("leasehold lease export --format rsc")
     first.sh("kill -9 $(cat /run/server.pid)")
     assert {last: address_of(office, last) for last in static | dynamic} == static | dynamic
     page.block("deploy/container/image.py")  # tests/install builds the images
@@ -208,7 +208,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.sees("Expected addresses that clients can reach")
         person.looks_right("setup-mistake")
         person.answer("dns-192.168.20.0/24", "9.9.9.9")
-        person.click("Use all 7 suggestions")
+        person.click("Use all 6 suggestions")
         person.step("More nodes")
         person.sees("you must wipe a node that you have replaced")
         assert person.field("Let one of two servers serve alone").is_selected()

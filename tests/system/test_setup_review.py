@@ -148,6 +148,33 @@ add address=192.168.40.0/24 gateway=192.168.40.1
     assert {router["file"]: router["servers"] for router in asked["commands"]} == {first: [lan, guest, odd], second: [lan, guest]}
 
 
+def test_what_the_routers_have_tied_to_their_servers_is_named(office):
+    scripts = """\
+/system script
+add name=copy source="/ip dhcp-server lease remove [find]\\r\\n/import leases.rsc"
+add comment="/ip dhcp-server" name=unrelated source=":log info dhcp-server"
+/tool netwatch
+add down-script="/ip/dhcp-server/set [find] disabled=no" host=192.168.1.251
+add disabled=yes down-script="/ip dhcp-server enable 0" host=192.168.1.250
+"""
+    lease = """\
+/ip dhcp-server lease
+add address=192.168.1.20 address-lists=vip,staff comment=boss mac-address=02:00:00:00:00:20 rate-limit="5M 8M/9M" server=lan
+"""
+    host = machine(office, 1, "192.168.1.2")
+    host.sh("rm -f /etc/resolv.conf; echo nameserver 192.168.1.251 >/etc/resolv.conf")
+    asked = review(founded(host), {"a.rsc": EXPORTS["a.rsc"] + lease.encode(), "b.rsc": EXPORTS["b.rsc"] + scripts.encode()})
+    copying, watching = (w for w in asked["warnings"] if "the script" in w["text"])
+    assert '/system script "copy"' in copying["text"] and "no longer needed" in copying["text"] and "b.rsc" in copying["title"]
+    assert '/tool netwatch "192.168.1.251"' in watching["text"] and "turn that on again" in watching["text"]
+    assert [router["duties"] for router in asked["commands"]] == 2 * [[
+        "/ip firewall address-list add list=vip address=192.168.1.20 comment=boss",
+        "/ip firewall address-list add list=staff address=192.168.1.20 comment=boss",
+        "/queue simple add name=lease-192.168.1.20 target=192.168.1.20/32 max-limit=5M/5M limit-at=5M/5M"
+        " burst-limit=8M/9M burst-threshold=5M/5M burst-time=1s/1s comment=boss"]]
+    assert column(asked, "suggestion")["dns 192.168.20.0/24"] == "192.168.20.1"  # and not router A alone
+
+
 def test_the_main_router_answers_first_and_the_backup_waits(office):
     main, backup = machine(office, 1, "192.168.1.2"), machine(office, 2, "192.168.1.3")
     page = founded(main)
