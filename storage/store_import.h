@@ -4,7 +4,7 @@
 #include "base/ip.h"
 #include "storage/store.h"
 
-/* The leases that a later lease file outdates (docs/internals/PROTOCOL.md, Imports and restores). */
+/* The leases that a later file outdates (docs/internals/PROTOCOL.md, Imports and restores). */
 
 enum { OUTDATED_MAX = 2 }; /* the lease of the address, and the client's lease of another one */
 

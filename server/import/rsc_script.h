@@ -6,7 +6,7 @@
 
 #include "proto/settings.h"
 
-/* Writes reservations as a script of static leases for RouterOS, for the command line and the API. */
+/* Writes reservations as a script of static leases for RouterOS. */
 struct rsc_script {
     FILE *to;
     FILE *notes;            /* gets what RouterOS cannot express, such as DUIDs and host names */

@@ -138,7 +138,7 @@ static void write_queue(FILE *to, const struct duty *d, struct bytes limit)
     }
 }
 
-/* Adds the command that @write makes of @value to the plan, and reports the loss that it mends. */
+/* Adds the command that @write makes of @value to the plan, and reports what it prevents. */
 static void keep(
     const struct duty *d,
     const char *key,

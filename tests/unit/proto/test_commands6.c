@@ -72,7 +72,7 @@ static struct command largest(enum command_kind kind)
             (struct revoke_lease6_command){ prefix, SOME(DUID_MAX), REVOCATION_AT_ONCE };
     } else {
         c.import_lease6 = (struct import_lease6_command){
-            prefix, 7, largest_client(), { 1 }, INSTANT_NEVER, SOME(HOSTNAME_MAX), true
+            prefix, 7, largest_client(), { 1 }, INSTANT_NEVER, SOME(HOSTNAME_MAX), true, { 0 }
         };
     }
     return c;

@@ -185,8 +185,8 @@ static bool is_resolver(const struct asking *a, struct ip4 address)
     return !ip4_is_local_resolver(address);
 }
 
-/* A node in a container asks its own router. Returns @list with the routers' addresses in the subnet
- * at hand in the place of that one, so that the clients have a DNS server while it is down. */
+/* A node in a container asks its own router. Returns @list with the routers' addresses in this
+ * subnet in the place of that one, so that the clients have a DNS server while it is down. */
 static struct clients_addresses with_both_routers(
     const struct asking *a, const struct clients_addresses *list)
 {
