@@ -101,7 +101,7 @@ static void take_values(
     struct plan_class *ours)
 {
     dhcpd_take_statements(in, s->inside, scope);
-    dhcpd_resolve_times(in, scope);
+    dhcpd_resolve_times_at(in, scope, IP4_ANY, s->line);
     dhcpd_resolve_vendor_options(in, scope);
     for (struct dhcpd_statement *i = s->inside; i != NULL; i = i->next) {
         if (dhcpd_is(i, 0, "if")) {

@@ -309,6 +309,33 @@ static void add_subnet(
     scope->subject = plan_text(in->plan, "clients of %s/%u", name, prefix.length);
 }
 
+/* Lists the subnets in @list that have limits of their own, or those of @outer. A host may be
+ * declared before its subnet, so this comes first. */
+static void find_limits(
+    struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_limits outer)
+{
+    for (struct dhcpd_statement *s = list; s != NULL; s = s->next) {
+        const bool is_subnet = dhcpd_is(s, 0, "subnet");
+        struct dhcpd_limits own = outer;
+
+        if (!is_subnet && !dhcpd_is(s, 0, "shared-network") && !dhcpd_is(s, 0, "group")) {
+            continue;
+        }
+        dhcpd_peek_limits(in, s->inside, &own);
+        if (is_subnet && (own.min_s != DHCPD_UNSET || own.max_s != DHCPD_UNSET) &&
+            read_subnet(s, &own.prefix)) {
+            struct dhcpd_limits *kept = arena_alloc(&in->plan->arena, sizeof *kept);
+
+            if (kept != NULL) {
+                *kept = own;
+                kept->next = in->limits;
+                in->limits = kept;
+            }
+        }
+        find_limits(in, s->inside, own);
+    }
+}
+
 static void take_subnet(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer)
 {
@@ -541,6 +568,7 @@ int import_dhcpd_statements(
     dhcpd_resolve_times(&in, &top);
     dhcpd_resolve_vendor_options(&in, &top);
     p->global = top.given;
+    find_limits(&in, file, (struct dhcpd_limits){ .min_s = DHCPD_UNSET, .max_s = DHCPD_UNSET });
     dhcpd_take_classes(&in, file, &top);
     take_blocks(&in, file, &top);
     note_wide_ifs(&in);

@@ -63,7 +63,8 @@ enum { HW_OCTETS = 6 }; /* Ethernet */
 
 /* The fixed addresses of a host, one for each subnet that it can be in. */
 struct addresses {
-    struct ip4 at[PLAN_ITEMS_MAX];
+    struct ip4 at[PLAN_ITEMS_MAX];          /* the first is IP4_ANY if there is none */
+    const char *time_class[PLAN_ITEMS_MAX]; /* for each of them; or NULL */
     unsigned n;
 };
 
@@ -148,15 +149,16 @@ static void block(
     }
 }
 
-/* Returns a class with the lease times of a host. Times that it does not set come from the
- * subnet. */
-static const char *time_class(struct dhcpd_import *in, struct dhcpd_scope *scope, unsigned line)
+/* Returns a class with the lease times of a host at @address. Times that it does not set come from
+ * the subnet. */
+static const char *time_class(
+    struct dhcpd_import *in, struct dhcpd_scope *scope, struct ip4 address, unsigned line)
 {
     struct plan_scope times = { .lease_time = NULL };
     const char *name = "lease";
     struct plan_class *c = NULL;
 
-    dhcpd_resolve_times(in, scope);
+    dhcpd_resolve_times_at(in, scope, address, line);
     if (scope->default_s != DHCPD_UNSET) {
         times.lease_time = scope->given.lease_time;
         name = plan_text(in->plan, "%s %s", name, times.lease_time);
@@ -185,8 +187,16 @@ static void add_reservations(
     for (unsigned i = 0; i < n; i++) {
         struct plan_reservation *r = plan_add_copy(in->plan, &in->hosts, made);
 
-        if (r != NULL) {
-            r->address = addresses->n == 0 ? IP4_ANY : addresses->at[i];
+        if (r == NULL) {
+            return;
+        }
+        r->address = addresses->n == 0 ? IP4_ANY : addresses->at[i];
+        if (addresses->time_class[i] != NULL) {
+            r->classes = NULL;
+            plan_add_name(in->plan, &r->classes, addresses->time_class[i]);
+            for (const struct plan_name *c = made->classes; c != NULL; c = c->next) {
+                plan_add_name(in->plan, &r->classes, c->name);
+            }
         }
     }
 }
@@ -278,7 +288,9 @@ void dhcpd_take_host(
     made.boot = scope.given.boot;
     if (scope.default_s != DHCPD_UNSET || scope.min_s != DHCPD_UNSET ||
         scope.max_s != DHCPD_UNSET) {
-        plan_add_name(in->plan, &made.classes, time_class(in, &scope, s->line));
+        for (unsigned i = 0; i == 0 || i < addresses.n; i++) {
+            addresses.time_class[i] = time_class(in, &scope, addresses.at[i], s->line);
+        }
     }
     for (const struct dhcpd_scope *g = outer; g != NULL; g = g->outer) {
         if (g->group != NULL) {

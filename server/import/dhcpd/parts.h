@@ -89,6 +89,14 @@ struct dhcpd_scope {
     bool is_blocked;
 };
 
+/* A subnet with limits of the lease time other than the top level's. They also limit the time of a
+ * host that has its address there, wherever that is declared. */
+struct dhcpd_limits {
+    struct dhcpd_limits *next;
+    struct ip4_prefix prefix;
+    uint64_t min_s, max_s; /* or DHCPD_UNSET */
+};
+
 struct dhcpd_class {
     struct dhcpd_class *next;
     const char *name; /* in dhcpd.conf */
@@ -114,6 +122,7 @@ struct dhcpd_import {
     struct dhcpd_class *classes;
     struct name_index range_classes; /* the names of those for permit lists, by their condition */
     struct dhcpd_if *ifs;
+    struct dhcpd_limits *limits;
     struct dhcpd_encapsulation *encapsulations;
     const char *site_space;         /* site-option-space: sent as plain DHCP options */
     bool refuses_leasequery;        /* some subnet does not allow it */
@@ -145,6 +154,15 @@ void dhcpd_inherit_times(struct dhcpd_scope *scope, const struct dhcpd_scope *ou
 
 /* Computes the effective lease times of @scope, from its own and those of the enclosing scopes. */
 void dhcpd_resolve_times(struct dhcpd_import *in, struct dhcpd_scope *scope);
+
+/* Does that for the @scope of a host or class at @line, whose client has @address. If that is
+ * IP4_ANY, it reports a time that some subnet would not have cut. */
+void dhcpd_resolve_times_at(
+    struct dhcpd_import *in, struct dhcpd_scope *scope, struct ip4 address, unsigned line);
+
+/* Takes the limits of the lease time that the statements @list set, without reporting errors. */
+void dhcpd_peek_limits(
+    struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_limits *limits);
 
 /* --- options --- */
 

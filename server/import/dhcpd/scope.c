@@ -38,14 +38,19 @@ struct dhcpd_scope dhcpd_scope_in(
 
 /* --- times --- */
 
-static void take_seconds(struct dhcpd_import *in, struct dhcpd_statement *s, uint64_t *ret_seconds)
+static bool read_seconds(struct dhcpd_import *in, struct dhcpd_statement *s, uint64_t *ret_seconds)
 {
     if (s->n_words == 2 && dhcpd_is(s, 1, "-1")) {
         *ret_seconds = UINT32_MAX; /* infinite */
-        return;
+        return true;
     }
-    if (s->n_words != 2 ||
-        !values_parse_number(dhcpd_decimal(in->plan, s, 1), UINT32_MAX, ret_seconds)) {
+    return s->n_words == 2 &&
+           values_parse_number(dhcpd_decimal(in->plan, s, 1), UINT32_MAX, ret_seconds);
+}
+
+static void take_seconds(struct dhcpd_import *in, struct dhcpd_statement *s, uint64_t *ret_seconds)
+{
+    if (!read_seconds(in, s, ret_seconds)) {
         plan_note(in->plan, PLAN_PROBLEM, s->line, "%s: expected seconds", s->words[0]);
     }
 }
@@ -108,6 +113,61 @@ void dhcpd_resolve_times(struct dhcpd_import *in, struct dhcpd_scope *scope)
     scope->given.lease_time = plan_duration(in->plan, usual);
     scope->given.min_lease_time = plan_duration(in->plan, min > 0 ? min : 1);
     scope->given.max_lease_time = plan_duration(in->plan, max < min ? min : max);
+}
+
+void dhcpd_peek_limits(
+    struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_limits *limits)
+{
+    for (struct dhcpd_statement *s = list; s != NULL; s = s->next) {
+        if (dhcpd_is(s, 0, "max-lease-time")) {
+            (void)read_seconds(in, s, &limits->max_s);
+        } else if (dhcpd_is(s, 0, "min-lease-time")) {
+            (void)read_seconds(in, s, &limits->min_s);
+        }
+    }
+}
+
+static void note_cut_time(struct dhcpd_import *in, const struct dhcpd_scope *scope, unsigned line)
+{
+    const uint64_t max = inherited_time(scope, offsetof(struct dhcpd_scope, max_s), MAX_S);
+    const struct dhcpd_limits *l = in->limits;
+
+    if (scope->default_s == DHCPD_UNSET || scope->max_s != DHCPD_UNSET || scope->default_s <= max) {
+        return;
+    }
+    while (l != NULL && (l->max_s == DHCPD_UNSET || l->max_s <= max)) {
+        l = l->next;
+    }
+    if (l != NULL) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            line,
+            "default-lease-time: it is cut to %s in all subnets, although some have a longer "
+            "max-lease-time",
+            plan_duration(in->plan, max));
+    }
+}
+
+void dhcpd_resolve_times_at(
+    struct dhcpd_import *in, struct dhcpd_scope *scope, struct ip4 address, unsigned line)
+{
+    const struct dhcpd_scope *outer = scope->outer;
+    const struct dhcpd_limits *l = ip4_is_any(address) ? NULL : in->limits;
+    struct dhcpd_scope subnet = dhcpd_scope_in(outer, DHCPD_SUBNET, NULL);
+
+    while (l != NULL && !ip4_prefix_contains(l->prefix, address)) {
+        l = l->next;
+    }
+    if (l != NULL) {
+        subnet.min_s = l->min_s;
+        subnet.max_s = l->max_s;
+    } else if (ip4_is_any(address) && scope->subnet == NULL) {
+        note_cut_time(in, scope, line);
+    }
+    scope->outer = &subnet;
+    dhcpd_resolve_times(in, scope);
+    scope->outer = outer;
 }
 
 static bool take_time(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
