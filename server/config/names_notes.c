@@ -116,8 +116,7 @@ bool names_note_of_reservation(
     const struct reservation *r,
     char text[NAMES_NOTE_MAX])
 {
-    const uint8_t *dot = r->hostname.n == 0 ? NULL : memchr(r->hostname.at, '.', r->hostname.n);
-    const struct names_settings *names = dot == NULL ? NULL : names_of(map, network);
+    const struct names_settings *names = r->hostname.n == 0 ? NULL : names_of(map, network);
     uint8_t buffer[NAME_LABEL_MAX];
 
     if (names == NULL) {
@@ -125,21 +124,30 @@ bool names_note_of_reservation(
     }
 
     const struct bytes label = name_label(r->hostname, names->zone, buffer);
-    struct bytes rest = bytes_slice(r->hostname, (size_t)(dot + 1 - r->hostname.at), SIZE_MAX);
+    const uint8_t *dot = memchr(r->hostname.at, '.', r->hostname.n);
+    const size_t n_first = dot == NULL ? r->hostname.n : (size_t)(dot - r->hostname.at);
+    struct bytes rest = bytes_slice(r->hostname, n_first + (dot != NULL), SIZE_MAX);
 
     rest.n -= rest.n > 0 && rest.at[rest.n - 1] == '.';
-    if (label.n == 0 || rest.n == 0 || bytes_equal_nocase(rest, names->zone)) {
+
+    const bool is_cut = rest.n > 0 && !bytes_equal_nocase(rest, names->zone);
+
+    if (label.n == 0 ||
+        (!is_cut && bytes_equal_nocase(label, bytes_slice(r->hostname, 0, n_first)))) {
         return false;
     }
     (void)snprintf(
         text,
         NAMES_NOTE_MAX,
-        "its DNS name is %.*s.%.*s, because a host name counts only up to its first dot; write a "
-        "hyphen for the dot to keep the rest",
+        "its DNS name is %.*s.%.*s, because %s",
         (int)label.n,
         (const char *)label.at,
         (int)names->zone.n,
-        (const char *)names->zone.at);
+        (const char *)names->zone.at,
+        is_cut ? "a host name counts only up to its first dot; write a hyphen for the dot to keep "
+                 "the rest"
+               : "a host's DNS name has only letters, digits and hyphens; use this name wherever "
+                 "you call the host");
     return true;
 }
 

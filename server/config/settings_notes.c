@@ -24,6 +24,7 @@
  * - a subnet with a pool whose clients get no gateway or no DNS server; `routers: {send: no}` says
  *   that this is intended
  * - a gateway outside its clients' subnet
+ * - a DNS server on loopback
  * - an option that reaches no client, because each network or subnet has its own value
  * - a pool that contains the address of a router or server, which will not be assigned
  * - a reservation by `client-id` in a network with `match-client-id: no`

@@ -1,5 +1,7 @@
 #include "server/config/subnet_notes.h"
 
+#include <netinet/in.h>
+
 #include "base/own.h"
 #include "base/reader.h"
 #include "proto/dhcp/option.h"
@@ -231,8 +233,99 @@ static void check_reach(
     found->here.option = -1;
 }
 
+/* --- DNS servers on loopback --- */
+
+static void add_loopback(struct problem_list *found, const char *address)
+{
+    problem_add(
+        found,
+        "the DNS server %s is a loopback address, so each client asks itself; write the address "
+        "that the server has in your network",
+        address);
+}
+
+static void check_loopback(struct problem_list *found, struct option_list options)
+{
+    const struct option_value *dns = settings_option_in(options, OPTION_DOMAIN_NAME_SERVERS);
+
+    for (size_t at = 0; dns != NULL && at + sizeof(uint32_t) <= dns->value.n;
+         at += sizeof(uint32_t)) {
+        struct reader r = reader_of(bytes_slice(dns->value, at, sizeof(uint32_t)));
+
+        if (dns->value.at[at] == IN_LOOPBACKNET) {
+            found->here.option = (int)(dns - options.at);
+            add_loopback(found, address_text_of(ip4_of(reader_u32(&r))).text);
+            found->here.option = -1;
+        }
+    }
+}
+
+static void check_loopback6(struct problem_list *found, struct option_list options)
+{
+    const struct option_value *dns = settings_option_in(options, OPTION6_DNS_SERVERS);
+    const struct bytes loopback = bytes_of(&in6addr_loopback, sizeof in6addr_loopback);
+
+    for (size_t at = 0; dns != NULL && at < dns->value.n; at += loopback.n) {
+        if (bytes_equal(bytes_slice(dns->value, at, loopback.n), loopback)) {
+            add_loopback(found, "::1");
+        }
+    }
+}
+
+static void check_loopback_of_hosts(
+    struct problem_list *found, const struct reservation *list, unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        found->here.reservation = (int)i;
+        check_loopback(found, list[i].options);
+        check_loopback6(found, list[i].options6);
+    }
+    found->here.reservation = -1;
+}
+
+static void check_loopback_in(struct problem_list *found, const struct network *n)
+{
+    check_loopback(found, n->options);
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        found->here.subnet = (int)i;
+        check_loopback(found, n->subnets[i].options);
+        for (unsigned k = 0; k < n->subnets[i].n_pools; k++) {
+            found->here.pool = (int)k;
+            check_loopback(found, n->subnets[i].pools[k].options);
+        }
+        found->here.pool = -1;
+        check_loopback_of_hosts(found, n->subnets[i].reservations, n->subnets[i].n_reservations);
+    }
+    found->here.subnet = -1;
+    found->here.is_in_ipv6 = true;
+    check_loopback6(found, n->ipv6.options);
+    for (unsigned i = 0; i < n->ipv6.n_subnets; i++) {
+        found->here.subnet = (int)i;
+        check_loopback6(found, n->ipv6.subnets[i].options);
+    }
+}
+
+static void check_all_loopback(struct problem_list *found, const struct settings *s)
+{
+    found->here = problem_nowhere();
+    check_loopback(found, s->options);
+    check_loopback6(found, s->options6);
+    check_loopback_of_hosts(found, s->reservations, s->n_reservations);
+    for (unsigned i = 0; i < s->n_classes; i++) {
+        found->here.client_class = (int)i;
+        check_loopback(found, s->classes[i].options);
+        check_loopback6(found, s->classes[i].options6);
+    }
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        found->here = problem_nowhere();
+        found->here.network = (int)i;
+        check_loopback_in(found, &s->networks[i]);
+    }
+}
+
 void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s)
 {
+    check_all_loopback(found, s);
     found->here = problem_nowhere();
     check_reach(found, s->options, s->networks, s->n_networks, false);
     check_reach(found, s->options6, s->networks, s->n_networks, true);

@@ -366,6 +366,37 @@ TEST(a_gateway_outside_its_subnet_is_told)
         0);
 }
 
+TEST(a_dns_server_on_loopback_is_told_in_every_scope)
+{
+#define DNS "options: {domain-name-servers: [10.0.0.1, 127.0.0.53]}"
+    static const char *const files[] = {
+        DNS "\nnetworks:\n" POOL,
+        "classes: [{name: a, " DNS "}]\nnetworks:\n" POOL,
+        "networks:\n" POOL "  " DNS "\n",
+        "networks:\n" POOL "    " DNS "\n",
+        "networks:\n" SUBNET "    pools: [{range: 10.0.0.5-10.0.0.9, " DNS "}]\n",
+        "networks:\n" POOL "    reservations: [{client-id: '0102', " DNS "}]\n",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
+        assert_int_equal(look_at(files[i]), 1);
+        assert_non_null(strstr(notes.list[0].text, "127.0.0.53 is a loopback address"));
+    }
+    assert_int_equal(look_at("networks:\n" POOL "  ipv6: {options: {dns-servers: '::1'}}\n"), 1);
+    assert_non_null(strstr(notes.list[0].text, "::1 is a loopback address"));
+    assert_int_equal(look_at("options: {domain-name-servers: 10.127.0.127}\nnetworks:\n" POOL), 0);
+}
+
+TEST(a_reserved_name_that_dns_spells_otherwise_is_told)
+{
+#define NAMED \
+    "names: {zone: lan}\nnetworks:\n" SUBNET "    reservations: [{client-id: '0102', hostname: "
+    assert_int_equal(look_at(NAMED "Robot-Vacuum}]\n"), 0);
+    assert_int_equal(look_at(NAMED "robot_vacuum.lan}]\n"), 1);
+    assert_int_equal(look_at(NAMED "robot_vacuum}]\n"), 1);
+    assert_non_null(strstr(notes.list[0].text, "its DNS name is robot-vacuum.lan"));
+}
+
 TEST(an_option_that_reaches_no_client_is_told)
 {
 #define OWN  "networks:\n" POOL "    options: {domain-name: own}\n"
@@ -424,6 +455,8 @@ int main(void)
         cmocka_unit_test(routes_that_take_away_the_default_route_are_told),
         cmocka_unit_test(a_subnet_whose_new_clients_get_no_router_or_dns_server_is_told),
         cmocka_unit_test(a_gateway_outside_its_subnet_is_told),
+        cmocka_unit_test(a_dns_server_on_loopback_is_told_in_every_scope),
+        cmocka_unit_test(a_reserved_name_that_dns_spells_otherwise_is_told),
         cmocka_unit_test(an_option_that_reaches_no_client_is_told),
         cmocka_unit_test(a_boot_file_without_a_server_is_told),
         cmocka_unit_test(many_names_are_shortened_and_many_notes_are_counted),
