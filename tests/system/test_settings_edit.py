@@ -5,8 +5,9 @@ import re
 import signal
 import subprocess
 
+import https
 import pytest
-from conftest import LEASEHOLD, ask_for_text, serving_with_offline_ca
+from conftest import LEASEHOLD, ask_for_text, serving_with_offline_ca, usual_lab
 from lab import wait_for
 from openapi import check
 from terminal import Terminal
@@ -157,6 +158,26 @@ def test_a_copy_is_outdated_on_any_node_and_through_any_way(lab, node, file, tmp
         code, headers, text = ask_for_text(node, "PUT", f"/v1/settings{query}", old.encode())
         check("PUT", f"/v1/settings{query}", code, headers, text)
         assert (code, json.loads(text)["undoes"]["count"]) == (expected, 2)
+
+
+def test_the_jobs_of_ci_are_one_file_although_each_has_another_host():
+    with usual_lab(nodes=1) as lab:
+        node = lab.nodes[1]
+        https.add_tokens(node)
+        lab.start(FIRST)
+        other = node.ctl("token", "add", "other", "--role", "admin", "--cluster").split()[-1]
+
+        def apply(name, text, token=node.tokens["admin"]):
+            return https.ask(node, "PUT", "/v1/settings?strict=yes", token, text, "", {"Leasehold-File": name})[0]
+
+        for job, text in enumerate(("# from git\n" + FIRST, FIRST + GUEST, NAMES + FIRST, NAMES + FIRST + GUEST)):
+            assert apply(f"job-{job}:/ci/network.yaml", text) == 200
+        assert apply("job-4:/ci/network.yaml", FIRST, other) == 409
+        assert apply("job-4:/other/network.yaml", FIRST) == 409
+        assert apply("job-0:/ci/network.yaml", FIRST) == 409, "a known host has its own copy"
+        assert apply("job-4:/ci/network.yaml", FIRST) == 200
+        click(node, FIRST + GUEST)
+        assert apply("job-5:/ci/network.yaml", NAMES + FIRST) == 409
 
 
 def test_a_file_that_was_brought_up_to_date_is_not_outdated(node, file, tmp_path):

@@ -39,7 +39,7 @@ static bool is_outdated(const char *database, struct bytes text)
 {
     char name[OUTDATED_NAME_MAX];
     struct outdated outdated;
-    int r = outdated_check(database, edited_name(name), text, &outdated);
+    int r = outdated_check(database, edited_name(name), NULL, text, &outdated);
 
     json_decref(outdated.undoes);
     return r != 0 || outdated.since > 0;

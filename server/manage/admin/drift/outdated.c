@@ -19,6 +19,10 @@
  * comparison is by line, so a different notation of a value counts as a change, but a different
  * order of lines does not.
  *
+ * A CI system may run each job on a host of another name. So a file from a host that has applied
+ * none under its name continues the one that the same token has applied from the same path. A host
+ * that is known keeps its own base, because two people may share a token.
+ *
  * After an outdated file was applied, the dashboard offers to restore the lost changes while
  * keeping those of the file, and `leasehold status` names the version to roll back to.
  *
@@ -41,6 +45,13 @@ const char *outdated_name(uint32_t node, const char *path, char out[OUTDATED_NAM
         }
     }
     return out;
+}
+
+static const char *without_host(const char *name)
+{
+    const char *colon = strchr(name, ':');
+
+    return colon == NULL ? name : colon + 1;
 }
 
 /* All pipes have the name "-", so that name does not identify a file. */
@@ -130,6 +141,7 @@ static long count_undone(
 
 struct search {
     const char *name;
+    const char *author; /* whose files of this path count on any host; or NULL */
     struct yaml_lines file;
     uint64_t oldest, newest;
     uint64_t last_foreign; /* the last version that did not come from this file */
@@ -139,13 +151,32 @@ struct search {
     bool is_certain; /* the base has the file's name, or identical lines */
 };
 
+/* Row callback: forgets the author if a version has come from this very host and path. */
+static bool consider_host(void *data, unsigned n, const struct query_cell *cells)
+{
+    struct search *s = data;
+
+    (void)n;
+    s->author = cells[0].text != NULL && strcmp(cells[0].text, s->name) == 0 ? NULL : s->author;
+    return true;
+}
+
+static bool is_same_file(const struct search *s, const char *name, const char *author)
+{
+    if (name == NULL || s->author == NULL) {
+        return name != NULL && strcmp(name, s->name) == 0;
+    }
+    return author != NULL && strcmp(author, s->author) == 0 &&
+           strcmp(without_host(name), without_host(s->name)) == 0;
+}
+
 /* Row callback that looks for the base, oldest version first. Only one text is in memory at a time,
  * as each may have megabytes. */
 static bool consider(void *data, unsigned n, const struct query_cell *cells)
 {
     struct search *s = data;
     uint64_t version = strtoull(cells[0].text, NULL, 10);
-    bool has_name = cells[1].text != NULL && strcmp(cells[1].text, s->name) == 0;
+    bool has_name = is_same_file(s, cells[1].text, cells[3].text);
     struct yaml_lines lines;
 
     (void)n;
@@ -217,15 +248,25 @@ static int compare(const char *database, const struct search *s, struct outdated
     return n < 0 ? (int)n : n > 0 && ret->undoes == NULL ? ERR_NOMEM : 0;
 }
 
-int outdated_check(const char *database, const char *name, struct bytes text, struct outdated *ret)
+int outdated_check(
+    const char *database,
+    const char *name,
+    const char *author,
+    struct bytes text,
+    struct outdated *ret)
 {
-    static const char sql[] = "SELECT version, CAST(file AS TEXT), CAST(source AS TEXT) "
-                              "FROM setting_version ORDER BY version";
-    struct search s = { .name = name, .distance = SIZE_MAX };
+    static const char names_sql[] = "SELECT CAST(file AS TEXT) FROM setting_version";
+    static const char sql[] = "SELECT version, CAST(file AS TEXT), CAST(source AS TEXT), "
+                              "CAST(author AS TEXT) FROM setting_version ORDER BY version";
+    struct search s = { .name = name, .author = author, .distance = SIZE_MAX };
+    const struct query_sink names = { &s, rows_pass_columns, consider_host };
     const struct query_sink sink = { &s, rows_pass_columns, consider };
     char error[QUERY_ERROR_MAX];
     int r = yaml_lines_init(&s.file, config_without_bom(text));
 
+    if (r == 0 && author != NULL) {
+        r = query_run(database, names_sql, &limits, &names, error);
+    }
     r = r == 0 ? query_run(database, sql, &limits, &sink, error) : r;
     *ret = (struct outdated){ .in_force = s.newest };
     if (r == 0 && s.newest > 0) {

@@ -26,8 +26,14 @@ struct outdated {
     json_t *undoes;    /* the reverted versions and lines, or NULL; the caller frees it */
 };
 
-/* Checks @text, the contents of the file @name. Returns 0, ERR_* or a query_outcome. */
-int outdated_check(const char *database, const char *name, struct bytes text, struct outdated *ret);
+/* Checks @text, the contents of the file @name. @author is the token or account that sends it, or
+ * NULL. Returns 0, ERR_* or a query_outcome. */
+int outdated_check(
+    const char *database,
+    const char *name,
+    const char *author,
+    struct bytes text,
+    struct outdated *ret);
 
 /*
  * Returns the version that was applied from an outdated file, as a new JSON object, while the

@@ -571,7 +571,8 @@ static bool find_origin(
     } else {
         return true;
     }
-    if (outdated_check(request->database, ret->file, request->body, &ret->outdated) != 0) {
+    if (outdated_check(
+            request->database, ret->file, request->author, request->body, &ret->outdated) != 0) {
         http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
         return false;
     }
