@@ -113,9 +113,9 @@ static int put_with_ipv6(struct db *db, struct reservation_location at, const st
     return rv;
 }
 
-/* Writes the SQL row that shows the reservation @r. Takes the id, version, put_at and author from
- * @about. */
-static int derive(
+/* Writes the SQL row that shows the reservation @r with its first MAC address. Takes the id,
+ * version, put_at and author from @about. */
+static int derive_row(
     struct db *db,
     struct reservation_location at,
     const struct reservation *r,
@@ -156,6 +156,27 @@ static int derive(
     return rv;
 }
 
+/* Writes such a row for each MAC address of @r. */
+static int derive(
+    struct db *db,
+    struct reservation_location at,
+    const struct reservation *r,
+    const struct operator_reservation *about,
+    const char *origin)
+{
+    int rv = 0;
+
+    for (unsigned mac = 0; rv == 0 && mac <= r->n_other_macs; mac++) {
+        struct client_identity of_mac = client_identity_of_mac(r, mac);
+        struct reservation row = *r;
+
+        row.hw_type = of_mac.hw_type;
+        row.hw_address = of_mac.ids[ID_KIND_HARDWARE];
+        rv = derive_row(db, at, &row, about, origin);
+    }
+    return rv;
+}
+
 int operator_store_derive_file(
     struct db *db,
     const struct network_map *map,
@@ -166,18 +187,7 @@ int operator_store_derive_file(
     struct operator_reservation about = *settings;
 
     about.id = reservation_settings_id(map, at.network, at.subnet, r, NULL);
-
-    int rv = about.id == 0 ? ERR_NOMEM : 0;
-
-    for (unsigned mac = 0; rv == 0 && mac <= r->n_other_macs; mac++) {
-        struct client_identity of_mac = client_identity_of_mac(r, mac);
-        struct reservation row = *r;
-
-        row.hw_type = of_mac.hw_type;
-        row.hw_address = of_mac.ids[ID_KIND_HARDWARE];
-        rv = derive(db, at, &row, &about, "file");
-    }
-    return rv;
+    return about.id == 0 ? ERR_NOMEM : derive(db, at, r, &about, "file");
 }
 
 int operator_store_underive(struct db *db, uint64_t id)

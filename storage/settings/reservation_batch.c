@@ -15,6 +15,7 @@ struct trial {
     struct reservation_table *table; /* changed directly, so the bitmaps of the pools stay */
     struct step *steps;
     struct arena arena;
+    unsigned level;
 };
 
 int reservation_row_copy(
@@ -70,7 +71,8 @@ static int put_in(struct trial *t, const struct network_map *map, unsigned i)
     if (reservation_table_find(t->table, row->id) != NULL) {
         return RESERVATION_BATCH_STALE;
     }
-    if (reservation_is_compatible(map, row, &verdict) &&
+    if ((t->batch->is_of_any_level || reservation_fits_level(&row->value, t->level, &verdict)) &&
+        reservation_is_compatible(map, row, &verdict) &&
         reservation_table_count(t->table) >= RESERVATIONS_MAX) {
         verdict.fault = RESERVATION_TOO_MANY;
     }
@@ -163,7 +165,7 @@ int reservation_batch_try(
     const struct lease_table *leases,
     unsigned level)
 {
-    struct trial t = { .batch = batch, .table = map->kept };
+    struct trial t = { .batch = batch, .table = map->kept, .level = level };
 
     require(context->map == map);
     if (!has_versions(&t)) {

@@ -21,6 +21,7 @@ struct reservation_batch {
     void *data;
 
     const struct network_map *settings; /* that come into force with the rows, or NULL */
+    bool is_of_any_level; /* the rows are only judged, and may stand for some of the settings */
 };
 
 enum reservation_batch_outcome {

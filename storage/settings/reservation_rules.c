@@ -7,8 +7,6 @@
 #include "storage/settings/named_prefix.h"
 #include "storage/settings/reservation6_check.h"
 
-static const char one_mac[] = "several MAC addresses: expected in the settings alone";
-
 bool reservation_check(
     const struct settings *settings,
     const struct subnet *s,
@@ -57,7 +55,6 @@ static void check_conflicts(
     struct reservation_verdict *v)
 {
     const struct reservation_table *kept = operator_reservations(map);
-    struct client_identity client = client_identity_of_reservation(&row->value);
 
     v->other = ip4_is_any(row->value.address)
                    ? NULL
@@ -67,13 +64,19 @@ static void check_conflicts(
         v->fault = RESERVATION_ADDRESS_RESERVED;
         return;
     }
-    v->other = network_map_reservation_like(map, subnet, &client);
-    v->other_id = operator_id_of(
-        reservation_table_of_client(
-            kept, reservation_scope(subnet), &client, client_identity_set(&client)),
-        v->other);
-    if (v->other != NULL && v->other_id != row->id) {
-        v->fault = RESERVATION_CLIENT_RESERVED;
+    for (unsigned mac = 0; mac <= row->value.n_other_macs; mac++) {
+        const struct client_identity client = client_identity_of_mac(&row->value, mac);
+
+        v->other = network_map_reservation_like(map, subnet, &client);
+        v->other_id = operator_id_of(
+            reservation_table_of_client(
+                kept, reservation_scope(subnet), &client, client_identity_set(&client)),
+            v->other);
+        if (v->other != NULL && v->other_id != row->id) {
+            v->fault = RESERVATION_CLIENT_RESERVED;
+            v->mac = mac;
+            return;
+        }
     }
 }
 
@@ -92,9 +95,6 @@ static void validate_ipv4(
         !reservation_check(network_map_settings(map), subnet, &row->value, v->text) ||
         is_service_address(map, &row->value, v->text)) {
         v->fault = RESERVATION_UNSOUND;
-    } else if (row->value.n_other_macs > 0) {
-        v->fault = RESERVATION_UNSOUND;
-        (void)snprintf(v->text, sizeof v->text, "%s", one_mac);
     } else {
         check_conflicts(map, subnet, row, v);
     }
@@ -141,8 +141,8 @@ static void check_ipv6(
     if (r->network.n > 0) {
         reservation6_check_alone(f, r);
     }
-    if (r->n_other_macs > 0 || (r->network.n > 0 && row->subnet_id != 0)) {
-        problem_add(f, "%s", r->n_other_macs > 0 ? one_mac : "expected a subnet or a network");
+    if (r->network.n > 0 && row->subnet_id != 0) {
+        problem_add(f, "expected a subnet or a network");
     }
 }
 
@@ -208,6 +208,22 @@ static bool is_in_value(const struct network_map *map, const struct reservation 
     return false;
 }
 
+static bool repeats_a_mac(const struct reservation *r)
+{
+    for (unsigned b = 1; b <= r->n_other_macs; b++) {
+        const struct client_identity later = client_identity_of_mac(r, b);
+
+        for (unsigned a = 0; a < b; a++) {
+            const struct client_identity earlier = client_identity_of_mac(r, a);
+
+            if (bytes_equal(earlier.ids[ID_KIND_HARDWARE], later.ids[ID_KIND_HARDWARE])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Checks everything except conflicts with leases. */
 static void check_against_settings(
     const struct network_map *map,
@@ -215,7 +231,10 @@ static void check_against_settings(
     struct reservation_verdict *v)
 {
     *v = (struct reservation_verdict){ .fault = RESERVATION_FITS };
-    if (row->value.network.n == 0 || row->value.is_global) {
+    if (repeats_a_mac(&row->value)) {
+        v->fault = RESERVATION_UNSOUND;
+        (void)snprintf(v->text, sizeof v->text, "hw-address: it lists a MAC address twice");
+    } else if (row->value.network.n == 0 || row->value.is_global) {
         validate_ipv4(map, row, v);
     }
     if (v->fault == RESERVATION_FITS && is_in_value(map, &row->value, v->text)) {
@@ -230,13 +249,19 @@ static bool is_of_client(const struct lease *l, const struct reservation *r, uns
 {
     struct client_identity client =
         client_identity_of(l->client_key, l->hw_type, l->hw_address, l->agent_info, level);
-    struct client_identity wanted = client_identity_of_reservation(r);
-    unsigned set = client_identity_set(&wanted);
     struct client_identity text;
 
-    return client_identity_equal(&wanted, &client, set) ||
-           (client_identity_text(&client, set, &text) &&
-            client_identity_equal(&wanted, &text, set));
+    for (unsigned mac = 0; mac <= r->n_other_macs; mac++) {
+        const struct client_identity wanted = client_identity_of_mac(r, mac);
+        const unsigned set = client_identity_set(&wanted);
+
+        if (client_identity_equal(&wanted, &client, set) ||
+            (client_identity_text(&client, set, &text) &&
+             client_identity_equal(&wanted, &text, set))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A marked hold whose lease has ended is no obstacle: the leader closes it for the reservation. */
@@ -301,6 +326,19 @@ static void check_leases6(
     }
 }
 
+bool reservation_fits_level(
+    const struct reservation *r, unsigned level, struct reservation_verdict *ret_verdict)
+{
+    *ret_verdict = (struct reservation_verdict){ .fault = RESERVATION_FITS };
+    if (r->n_other_macs > 0 && level < LEVEL_OF_ADDED_MACS) {
+        *ret_verdict = (struct reservation_verdict){
+            .fault = RESERVATION_UNSOUND,
+            .text = "several MAC addresses: expected in the settings alone",
+        };
+    }
+    return ret_verdict->fault == RESERVATION_FITS;
+}
+
 struct reservation_verdict reservation_validate(
     const struct lease6_context *context,
     const struct lease_table *leases,
@@ -310,6 +348,9 @@ struct reservation_verdict reservation_validate(
     const struct network_map *map = context->map;
     struct reservation_verdict v;
 
+    if (!reservation_fits_level(&row->value, level, &v)) {
+        return v;
+    }
     check_against_settings(map, row, &v);
     if (v.fault == RESERVATION_FITS &&
         reservation_table_find(operator_reservations(map), row->id) == NULL &&

@@ -26,6 +26,7 @@ struct reservation_verdict {
     enum reservation_fault fault;
     const struct reservation *other;
     uint64_t other_id;    /* 0: `other` is in the settings */
+    unsigned mac;         /* which of the row's MAC addresses has `other`, from 0 */
     struct lease lease;   /* for IPv6, only hw_address, held_until, and the DUID as client_key */
     bool is_of_ipv6;      /* the conflict is in IPv6 */
     bool takes_lease;     /* if it fits: `lease` is of its former host, and still runs */
@@ -40,6 +41,10 @@ struct reservation_verdict reservation_validate(
     const struct lease_table *leases,
     const struct operator_reservation *row,
     unsigned level);
+
+/* The first step of that: returns true if a command may add @r at the feature level @level. */
+bool reservation_fits_level(
+    const struct reservation *r, unsigned level, struct reservation_verdict *ret_verdict);
 
 /* The last step of that: checks only whether another client holds what @row reserves. */
 struct reservation_verdict reservation_check_leases(

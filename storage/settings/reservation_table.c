@@ -185,9 +185,9 @@ static unsigned set_of(const struct operator_reservation *row)
     return client_identity_set(&client);
 }
 
-static uint32_t client_tag_of(const struct operator_reservation *row)
+static uint32_t client_tag_of(const struct operator_reservation *row, unsigned mac)
 {
-    struct client_identity client = client_identity_of_reservation(&row->value);
+    struct client_identity client = client_identity_of_mac(&row->value, mac);
 
     return (uint32_t)client_identity_hash(&client, client_identity_set(&client), 0);
 }
@@ -204,9 +204,14 @@ static struct scoped_rows rows_like(
 static bool matches_exactly(
     const struct operator_reservation *row, const struct client_identity *client, unsigned set)
 {
-    struct client_identity wanted = client_identity_of_reservation(&row->value);
+    for (unsigned mac = 0; mac <= row->value.n_other_macs; mac++) {
+        const struct client_identity wanted = client_identity_of_mac(&row->value, mac);
 
-    return client_identity_set(&wanted) == set && client_identity_equal(&wanted, client, set);
+        if (client_identity_set(&wanted) == set && client_identity_equal(&wanted, client, set)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool reservation_table_has_client(
@@ -303,6 +308,25 @@ static int copy(const struct operator_reservation *from, struct row *ret_row)
     return 0;
 }
 
+/* Returns the number of entries that @row has in `by_client`: one for each MAC address. */
+static unsigned n_clients_of(const struct operator_reservation *row)
+{
+    return set_of(row) == 0 ? 0 : 1u + row->value.n_other_macs;
+}
+
+/* Removes the first @n of these entries. */
+static void unindex_clients(
+    struct reservation_table *t,
+    const struct operator_reservation *row,
+    uint32_t number,
+    unsigned n)
+{
+    for (unsigned mac = 0; mac < n; mac++) {
+        scoped_index_remove(
+            &t->by_client, client_tag_of(row, mac), (struct scoped_row){ locator_of(row), number });
+    }
+}
+
 /* Adds @fresh, the future row @number, to the indexes that allocate. Returns false if out of
  * memory, with all of them unchanged. */
 static bool index_clients(struct reservation_table *t, struct row *fresh, uint32_t number)
@@ -314,13 +338,16 @@ static bool index_clients(struct reservation_table *t, struct row *fresh, uint32
         .scope = row->value.network.n > 0 ? reservation6_scope(row->value.network) : scoped.scope,
     };
 
-    if (set_of(row) != 0 && scoped_index_add(&t->by_client, client_tag_of(row), scoped) != 0) {
-        return false;
+    for (unsigned mac = 0; mac < n_clients_of(row); mac++) {
+        if (scoped_index_add(&t->by_client, client_tag_of(row, mac), scoped) != 0) {
+            unindex_clients(t, row, number, mac);
+            return false;
+        }
     }
     if (reservation_has_ipv6(&row->value)) {
         fresh->number6 = reservation6_index_add(&t->index6, reserved);
         if (fresh->number6 == 0) {
-            scoped_index_remove(&t->by_client, client_tag_of(row), scoped);
+            unindex_clients(t, row, number, n_clients_of(row));
             return false;
         }
         reservation6_index_settle(t->index6);
@@ -374,10 +401,7 @@ void reservation_table_remove(struct reservation_table *t, uint64_t id)
     for (unsigned i = 0; i < N_INDEXES; i++) {
         row_index_remove(&t->indexes[i], tag_of(&row->public, i), number);
     }
-    scoped_index_remove(
-        &t->by_client,
-        client_tag_of(&row->public),
-        (struct scoped_row){ locator_of(&row->public), number });
+    unindex_clients(t, &row->public, number, n_clients_of(&row->public));
     if (row->number6 != 0) {
         reservation6_index_remove(t->index6, row->number6);
     }

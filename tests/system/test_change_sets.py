@@ -178,6 +178,7 @@ def test_a_removed_one_can_be_put_back_with_all_its_mac_addresses(node):
     assert 'network="lan" address=192.168.77.10 hardware=02:00:00:00:ff:01 other-hardware=02:00:00:00:ff:02' in fields
     status, done = ask(node, "POST", "/v1/reservations" + EDIT, laptop)
     assert status == 200 and ask(node, "GET", f"/v1/reservations/{done['id']}")[1]["reservation"] == laptop
+    do(node, "reservation", "remove", "192.168.77.10")  # it is no longer one of the settings
 
 
 def macs_of(node, address):
@@ -191,24 +192,24 @@ def test_a_second_card_gets_the_address_by_every_path(lab, node, tmp_path):
     def options(n):
         return [word for mac in cards(n) for word in ("--hw-address", mac)]
 
-    code, _, err = ctl(node, "reservation", "add", "192.168.77.31", *options(31))
-    assert code == 1 and "several MAC addresses" in err and "--edit-settings" in err
-    edit(node, "add", "192.168.77.31", *options(31))
+    settings = do(node, "settings", "show")
+    do(node, "reservation", "add", "192.168.77.31", *options(31))
     for n in 32, 33:
         do(node, "reservation", "add", f"192.168.77.{n}", "--hw-address", cards(n)[0], "--comment", "stays")
-    edit(node, "set", "192.168.77.32", *options(32))
+    staying = "select distinct address, origin, id from reservations where comment = 'stays' order by 1"
+    before = rows(node, staying)
+    do(node, "reservation", "set", "192.168.77.32", *options(32))
     table = tmp_path / "hosts.csv"
     for text, more in ((f"IP;MAC;MAC Wi-Fi\n192.168.77.34;{';'.join(cards(34))}\n", []),
                        (f"IP;MAC\n192.168.77.33;{' / '.join(cards(33))}\n192.168.77.34;{cards(34)[1]}\n", ["--update"])):
         table.write_text(text)
-        assert "--edit-settings" in ctl(node, "reservation", "import", str(table), "--dry-run", *more)[2]
-        do(node, "reservation", "import", str(table), "--edit-settings", *more)
+        do(node, "reservation", "import", str(table), *more)
     listed = {"reservations": [{"address": "192.168.77.35", "hw-address": cards(35)}]}
-    assert ask(node, "POST", "/v1/reservations:import" + EDIT, listed)[1]["imported"] == 1
+    assert ask(node, "POST", "/v1/reservations:import", listed)[1]["imported"] == 1
     assert [macs_of(node, f"192.168.77.{n}") for n in range(31, 36)] == [cards(n) for n in range(31, 36)]
-    assert rows(node, "select distinct address, origin from reservations where comment = 'stays' order by 1") == [
-        ["192.168.77.32", "file"], ["192.168.77.33", "file"]]
+    assert rows(node, staying) == before and do(node, "settings", "show") == settings
     assert obtain(lab, 32).yiaddr == "192.168.77.32"
+    assert RawClient(lab, lab.cable, mac=bytes.fromhex(cards(33)[1].replace(":", ""))).obtain().yiaddr == "192.168.77.33"
 
 
 def test_a_warning_reaches_the_command_and_the_import(node, tmp_path):
@@ -223,12 +224,12 @@ def test_a_warning_reaches_the_command_and_the_import(node, tmp_path):
 def test_a_second_card_is_judged_like_the_first(lab, node):
     do(node, "reservation", "add", "192.168.77.41", "--hw-address", "02:00:00:00:00:41")
     both = ("--hw-address", "02:00:00:00:00:40", "--hw-address")
-    code, _, err = ctl(node, "reservation", "add", "192.168.77.40", *both, "02:00:00:00:00:41", "--edit-settings")
+    code, _, err = ctl(node, "reservation", "add", "192.168.77.40", *both, "02:00:00:00:00:41")
     assert code == 1 and "192.168.77.41 is already reserved for 02:00:00:00:00:41" in err
     do(node, "reservation", "remove", "192.168.77.41")
-    edit(node, "add", obtain(lab, 42).yiaddr, *both, "02:00:00:00:00:42")
+    do(node, "reservation", "add", obtain(lab, 42).yiaddr, *both, "02:00:00:00:00:42")
     for n, place in enumerate((["--address6", "::44"], ["--hostname", "roamer"], ["192.168.77.44", "--address6", "::45"])):
-        edit(node, "add", *place, "--hw-address", f"02:00:00:00:02:0{n}", "--hw-address", f"02:00:00:00:03:0{n}")
+        do(node, "reservation", "add", *place, "--hw-address", f"02:00:00:00:02:0{n}", "--hw-address", f"02:00:00:00:03:0{n}")
     code, _, err = ctl(node, "reservation", "add", "192.168.77.43", "--client-id", "0x0101", "--client-id", "0x0102")
     assert code == 2 and "--client-id" in err
 
@@ -269,3 +270,10 @@ def test_every_path_works_before_an_upgrade_is_finished(level, tmp_path):
         assert rows(node, query) != before
         do(node, "snapshot", "revert", str(tmp_path / "backup"), "--yes")
         assert rows(node, query) == before
+
+        cards = "ip,mac,MAC 2\n192.168.77.11,02:00:00:00:00:11,02:00:00:00:01:11\n"
+        answer = ask(node, "POST", "/v1/reservations:import?update=yes", cards, {"Content-Type": "text/csv"})[1]
+        assert "upgrade finish" in answer["notes"][0] and rows(node, query) == before
+        both = {"address": "192.168.77.14", "hw-address": ["02:00:00:00:00:14", "02:00:00:00:01:14"]}
+        assert ask(node, "POST", "/v1/reservations" + EDIT, both)[0] == 200
+        assert rows(node, "select origin from reservations where address = '192.168.77.14'") == [["file"]] * 2

@@ -149,9 +149,12 @@ def test_a_reservation_holds_everywhere(lab, page):
 
 @pytest.mark.parametrize("origin", ["file", "command"])
 def test_undo_keeps_both_mac_addresses_of_a_reservation(lab, page, origin):
-    """A second MAC address moves a reservation into the settings, and Undo has to take it from there."""
     words = {"address": "192.168.77.20", "hw-address": [NAS, DESK] if origin == "file" else NAS, "comment": "Ноутбук"}
-    ask(lab, "reservations?edit-settings=yes", "POST", words)
+    if origin == "file":
+        text = SETTINGS.replace("# by the door", f"- {json.dumps(words, ensure_ascii=False)}")
+        assert ask_for_text(lab.node, "PUT", "/v1/settings", text.encode(), {"If-Match": "*"})[0] == 200
+    else:
+        ask(lab, "reservations", "POST", words)
     before = stored(lab)
 
     def change(label, text):

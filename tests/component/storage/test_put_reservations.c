@@ -1,4 +1,5 @@
 #include "base/own.h"
+#include "proto/reservation_changes.h"
 #include "proto/settings_codec.h"
 #include "support/named_store.h"
 #include "support/test.h"
@@ -86,6 +87,72 @@ TEST(one_that_is_refused_leaves_nothing_of_the_others)
     named_open_again();
 }
 
+/* Like item(), with the MAC address of the client @other too. */
+static struct put_reservation_command with_two(
+    uint64_t id, uint64_t version, uint8_t client, uint8_t other, uint32_t address)
+{
+    const uint8_t typed[] = { 1, 2, 0, 0, 0, 0, other };
+    const struct bytes second = bytes_of(typed, sizeof typed);
+    struct put_reservation_command p = item(id, version, client, address);
+    struct reservation r;
+
+    assert_int_equal(reservation_decode(p.reservation, &arena, &r), 0);
+    r.other_macs = &second;
+    r.n_other_macs = 1;
+    assert_int_equal(reservation_encode(&r, &arena, &p.reservation), 0);
+    return p;
+}
+
+static struct result put_one(struct put_reservation_command p)
+{
+    return named_apply(put(&p, 1));
+}
+
+TEST(each_mac_address_of_a_reservation_is_its_client)
+{
+    (void)begin();
+    (void)named_get(3, NAMED_LAN + 12, NULL);
+    assert_int_equal(put_one(with_two(2, 0, 2, 1, NAMED_LAN + 13)).outcome, OUTCOME_CONFLICT);
+    assert_int_equal(put_one(with_two(2, 0, 2, 2, NAMED_LAN + 13)).outcome, OUTCOME_INVALID);
+    assert_int_equal(put_one(with_two(2, 0, 2, 4, NAMED_LAN + 12)).outcome, OUTCOME_CONFLICT);
+
+    const struct result both = put_one(with_two(2, 0, 2, 3, NAMED_LAN + 12));
+
+    assert_int_equal(both.outcome, OUTCOME_DONE);
+    named_open_again();
+    assert_string_equal(
+        named_query("SELECT hw_address FROM reservations WHERE address = '10.1.0.12' ORDER BY 1"),
+        "02:00:00:00:00:02;02:00:00:00:00:03");
+    assert_int_equal(put_one(item(3, 0, 3, NAMED_LAN + 14)).outcome, OUTCOME_CONFLICT);
+    assert_int_equal(put_one(with_two(2, both.index, 2, 4, NAMED_LAN + 15)).outcome, OUTCOME_DONE);
+    assert_int_equal(put_one(item(3, 0, 3, NAMED_LAN + 14)).outcome, OUTCOME_DONE);
+    assert_int_equal(put_one(item(4, 0, 4, NAMED_LAN + 16)).outcome, OUTCOME_CONFLICT);
+    assert_string_equal(named_query("SELECT count(*) FROM reservations"), "4");
+}
+
+static int set_up_below_added_macs(void **state)
+{
+    (void)state;
+    return named_set_up_at(LEVEL_OF_ADDED_MACS - 1);
+}
+
+TEST(an_older_level_refuses_several_mac_addresses_as_older_nodes_do)
+{
+    const struct put_reservation_command p = with_two(2, 0, 2, 3, NAMED_LAN + 12);
+    uint8_t buffer[256];
+    struct writer rows = writer_of(buffer, sizeof buffer);
+
+    (void)begin();
+    assert_int_equal(put_one(p).outcome, OUTCOME_INVALID);
+    added_reservation_write(&rows, (struct added_reservation){ .encoded = p.reservation });
+
+    const struct command add = {
+        .kind = COMMAND_ADD_RESERVATIONS, .add_reservations = { 2, writer_done(&rows), p.author }
+    };
+
+    assert_int_equal(named_apply(add).outcome, OUTCOME_INVALID);
+}
+
 TEST(the_command_has_limits_and_a_level)
 {
     struct put_reservation_command items[PUT_RESERVATIONS_MAX + 1];
@@ -115,6 +182,12 @@ int main(void)
             each_item_sees_the_earlier_ones_and_is_audited, named_set_up, named_tear_down),
         cmocka_unit_test_setup_teardown(
             one_that_is_refused_leaves_nothing_of_the_others, named_set_up, named_tear_down),
+        cmocka_unit_test_setup_teardown(
+            each_mac_address_of_a_reservation_is_its_client, named_set_up, named_tear_down),
+        cmocka_unit_test_setup_teardown(
+            an_older_level_refuses_several_mac_addresses_as_older_nodes_do,
+            set_up_below_added_macs,
+            named_tear_down),
         cmocka_unit_test(the_command_has_limits_and_a_level),
     };
 

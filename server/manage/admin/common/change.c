@@ -72,7 +72,9 @@ static void explain_reserved(
     char address[IP4_TEXT_MAX];
     char client_text[CHANGE_CLIENT_MAX];
     char where[64];
+    struct reservation own = row->value;
 
+    own.hw_address = client_identity_of_mac(&row->value, v->mac).ids[ID_KIND_HARDWARE];
     (void)snprintf(
         detail,
         CALL_DETAIL_MAX,
@@ -83,7 +85,7 @@ static void explain_reserved(
         has_address ? ip4_format(v->other->address, address) : "a name or options",
         has_address ? "is" : "are",
         is_address ? "" : "already ",
-        change_describe_client(is_address ? v->other : &row->value, client_text),
+        change_describe_client(is_address ? v->other : &own, client_text),
         where_is(v, where));
 }
 

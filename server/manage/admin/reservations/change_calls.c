@@ -80,8 +80,8 @@ const struct call_task change_look_up_task = { look_up, NULL };
 
 /* --- the trial --- */
 
-/* A change takes out its former row, and puts in one for each MAC address, because a row has only
- * one. These get ids by their places, so that a rival in the same set is found at once. */
+/* A change takes out its former row, and puts in a new one. These get ids by their places, so that
+ * a rival in the same set is found at once. */
 struct trial {
     struct call *call;
     const struct admin_sources *sources;
@@ -207,9 +207,7 @@ static void take_verdict(void *data, unsigned row, const struct reservation_verd
     struct reservation_verdict shown = *verdict;
     char detail[CALL_DETAIL_MAX];
 
-    if (outcome == OUTCOME_DONE || d->is_skipped ||
-        (verdict->fault == RESERVATION_ADDRESS_LEASED &&
-         is_of_other_mac(&t->rows[row].value, d->n_other_macs, &verdict->lease))) {
+    if (outcome == OUTCOME_DONE || d->is_skipped) {
         return;
     }
     if (verdict->fault != RESERVATION_ADDRESS_LEASED && outcome == OUTCOME_CONFLICT &&
@@ -227,32 +225,6 @@ static struct operator_reservation *add_row(struct trial *t, struct draft *d)
     t->drafts[t->n] = d;
     t->rows[t->n].id = t->first_id + t->n;
     return &t->rows[t->n++];
-}
-
-/* The rows of the further MAC addresses only claim their clients. */
-static void add_other_macs(struct trial *t, struct draft *d, struct operator_reservation *first)
-{
-    const struct subnet *subnet = operator_reservation_subnet(t->map, first);
-    const struct reservation *r = &first->value;
-    struct arena *arena = &t->call->arena;
-
-    first->value.n_other_macs = 0;
-    arena->is_exhausted |= reservation_encode(r, arena, &first->encoded) != 0;
-    for (unsigned i = 0; i < d->n_other_macs; i++) {
-        struct operator_reservation *row = add_row(t, d);
-
-        row->subnet_id = subnet == NULL ? 0 : subnet->prefix.network.value;
-        row->value = *r;
-        row->value.hw_address = bytes_slice(r->other_macs[i], 1, SIZE_MAX); /* after its type */
-        row->value.address = IP4_ANY;
-        row->value.n_addresses6 = row->value.n_prefixes = 0;
-        if (subnet != NULL && reservation_has_ipv6(r)) { /* these need an IPv6 address */
-            row->value.duid = row->value.interface_id = bytes_of(NULL, 0);
-            row->value.subscriber_id = row->value.relay_id = bytes_of(NULL, 0);
-            row->value.options6.n = 0;
-        }
-        arena->is_exhausted |= reservation_encode(&row->value, arena, &row->encoded) != 0;
-    }
 }
 
 static void add_rows(struct trial *t, struct draft *d, const struct lease6_context *context)
@@ -279,9 +251,7 @@ static void add_rows(struct trial *t, struct draft *d, const struct lease6_conte
 
     fresh.id = row->id;
     *row = fresh;
-    if (d->n_other_macs > 0) {
-        add_other_macs(t, d, row);
-    } else if (level < LEVEL_OF_CHANGE_SETS && d->change.expected_version != 0) {
+    if (level < LEVEL_OF_CHANGE_SETS && d->change.expected_version != 0) {
         /* The older command also checks who holds an address that stays with its client. */
         const struct reservation_verdict v =
             reservation_check_leases(context, store_leases(t->sources->store), row, level);
@@ -302,7 +272,7 @@ static bool try_all(struct call *call, const struct admin_sources *sources)
     size_t n = 1;
 
     for (const struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
-        n += 1u + (d->change.expected_version != 0) + d->n_other_macs;
+        n += 1u + (d->change.expected_version != 0);
     }
     t.rows = arena_array(&call->arena, n, sizeof *t.rows);
     t.drafts = (struct draft **)arena_array(&call->arena, n, sizeof *t.drafts);
@@ -313,7 +283,7 @@ static bool try_all(struct call *call, const struct admin_sources *sources)
     }
     call->has_majority = replica_has_majority(sources->replica);
     if (!call->arena.is_exhausted) {
-        const struct reservation_batch batch = { t.rows, t.n, take_verdict, &t, call->map };
+        const struct reservation_batch batch = { t.rows, t.n, take_verdict, &t, call->map, true };
         const int r = store_try_reservations(sources->store, &batch, now);
 
         call->arena.is_exhausted |= r < 0;

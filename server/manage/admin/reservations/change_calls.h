@@ -13,7 +13,7 @@ struct draft {
     /* `id` and `expected_version` are those of the row that it replaces, if there is one. */
     struct changed_reservation change;
     struct added_reservation tried; /* for the settings: the value as they will have it */
-    unsigned n_other_macs;
+    bool has_several_macs;
     bool needs_network; /* the value is for IPv6 only, and names none; the lookup adds it */
     bool is_new;
     bool is_skipped; /* it is refused, or changes nothing */

@@ -7,6 +7,7 @@
 
 #include "base/err.h"
 #include "base/memory.h"
+#include "proto/level.h"
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/settings_body.h"
@@ -110,7 +111,7 @@ static bool begin_draft(const struct change_set *set, unsigned i, struct draft *
     if (c->value == NULL) {
         return true;
     }
-    d->n_other_macs = c->value->value.n_other_macs;
+    d->has_several_macs = c->value->value.n_other_macs > 0;
     d->needs_network = c->value->is_ipv6_alone && c->value->value.network.n == 0;
     return encode(c->value, set->arena, &d->change.value);
 }
@@ -121,18 +122,28 @@ static bool is_written(const struct draft *d)
     return !d->is_new && d->change.expected_version == 0;
 }
 
-static void check_draft(struct draft *d)
+static void check_draft(const struct run *r, struct draft *d)
 {
     const uint64_t version = d->is_new ? CHANGE_NO_VERSION : d->change.expected_version;
+    const bool needs_settings = d->has_several_macs && r->drafts->level < LEVEL_OF_ADDED_MACS;
 
     d->asked.new_id = d->change.id;
-    d->change.is_in_settings = is_written(d) || d->n_other_macs > 0;
+    d->change.is_in_settings = is_written(d) || needs_settings;
     if (d->asked.outcome != OUTCOME_DONE) {
         /* the lookup has refused it */
     } else if (d->change.value.encoded.n > RESERVATION_ENCODED_MAX) {
         draft_refuse(d, OUTCOME_INVALID, "the reservation and its options are too long");
     } else if (!is_written(d) && d->asked.version != 0 && d->asked.version != version) {
         draft_refuse(d, OUTCOME_STALE, is_stale);
+    } else if (
+        needs_settings && d->change.expected_version != 0 && r->set->is_import &&
+        !r->set->may_edit_file) {
+        /* In the settings it would have another id, and the role operate could not change it. */
+        draft_refuse(
+            d,
+            OUTCOME_CONFLICT,
+            "several MAC addresses would move the reservation into the settings; run leasehold "
+            "upgrade finish first, or add --edit-settings");
     }
 }
 
@@ -168,7 +179,7 @@ static bool look_up(struct run *r)
     r->drafts = is_good ? r->drafts : NULL;
     free(first.at);
     for (unsigned i = 0; is_good && i < r->drafts->n; i++) {
-        check_draft(&r->drafts->at[i]);
+        check_draft(r, &r->drafts->at[i]);
     }
     return is_good;
 }
@@ -309,7 +320,9 @@ static bool may_edit_settings(struct run *r)
         return true;
     }
     for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->drafts->n; d++) {
-        what = is_edit(d) && !is_written(d) ? "several MAC addresses can only be in" : what;
+        what = is_edit(d) && !is_written(d)
+                   ? "until the upgrade is finished, several MAC addresses can only be in"
+                   : what;
     }
 
     const char *why =

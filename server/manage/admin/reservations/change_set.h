@@ -10,7 +10,8 @@
  * state after its last change, so two hosts can swap their addresses. For HTTP threads.
  *
  * A reservation of the settings is changed in their text, as a new version. That needs the role
- * admin. Any other is a row, unless it has several MAC addresses, which only the settings can hold.
+ * admin. Any other is a row. Below feature level 10, a row cannot have several MAC addresses, so
+ * such a reservation goes into the settings.
  */
 enum { CHANGE_SET_MAX = CHANGED_RESERVATIONS_MAX };
 

@@ -24,7 +24,8 @@ struct import_run {
     const struct plan_reservation **all; /* without those that repeat an address */
     size_t n_all;
     unsigned n_contradictions;
-    bool takes_all_macs; /* of a client; only the settings can have several */
+    bool
+        takes_all_macs; /* of a client; below feature level 10, only the settings can have several */
     const struct plan_reservation *chunk[CHUNK_MAX];
     unsigned n_chunk;
     struct import_counts counts;
@@ -176,8 +177,8 @@ static int each(struct import_run *run, const char *query)
     return exit == CTL_DONE && run->n_chunk > 0 ? post_chunk(run, query) : exit;
 }
 
-/* Returns whether the node would take the first client with several MAC addresses. It does not if
- * the settings are kept in a file, or the caller is no admin. */
+/* Returns whether the node would take the first client with several MAC addresses. Below feature
+ * level 10 it does not if the settings are kept in a file, or the caller is no admin. */
 static bool takes_all_macs(const struct import_run *run)
 {
     const struct node_request request = { .route = REQUEST(import_reservations),
@@ -329,7 +330,7 @@ static int finish(const struct import_run *run, bool is_done)
 static int check_capacity(const struct import_run *run)
 {
     static const char body[] =
-        "{\"sql\":\"SELECT count(*) FROM reservations WHERE origin = 'command'\"}";
+        "{\"sql\":\"SELECT count(DISTINCT id) FROM reservations WHERE origin = 'command'\"}";
     struct node_response answer;
     int exit = node_query_sql(ctl_socket(run->line), bytes_of_text(body), &answer);
 
