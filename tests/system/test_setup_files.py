@@ -149,7 +149,7 @@ def test_tags_that_multiply_are_left_out(tmp_path):
     ("pihole.toml", "# Pi-hole\n[dns]\n  upstreams = []\n", "use /etc/pihole/dnsmasq.conf instead"),
     ("letter", "\nDear all,\n", 'letter:2: no configuration or lease file of a known DHCP server begins with "Dear all,"'),
     ("note", "Позвонить".encode("cp1251"), 'begins with "Позвонить"'),
-    ("bare.csv", "192.168.1.41;02:00:00:00:00:41\n", "begin it with a row like address,mac,hostname"),
+    ("bare.csv", "printer;02:00:00:00:00:41\n", "begin it with a row like address,mac,hostname"),
     ("two.csv", "ip,mac,MAC address\n", "could both be the hw-address"),
     ("kea.conf", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}',
      "it is a configuration of Kea, and the settings come from a.rsc"),
@@ -207,10 +207,12 @@ def test_static_leases_need_no_export_and_kea_has_its_older_leases_beside(office
     host, visitor = founded(office)
     header, row = KEA_HEADER, KEA_ROW
     files = uploads({"kea.csv.2": header + row.format("0b") + row.format("0c").replace(".120", ".121"),
-                     "kea.csv": header + row.format("0a"), "leases.rsc": STATIC.format("")})
+                     "kea.csv": header + row.format("0a"), "leases.rsc": STATIC.format(""),
+                     "bare.csv": "192.168.1.41;02:00:00:00:00:41\n"})
     shown = visitor.step("review", files=files, answers={"pool": "192.168.1.100-192.168.1.149"})
     assert shown["leases"] == 2 and visitor.step("start", settings=shown["settings"], files=files, force=True)["whole"]
     assert "192.168.1.31" in host.sh("leasehold reservation list") and address_of(office, 10) == "192.168.1.120"
+    assert "192.168.1.41" in host.sh("leasehold reservation list")
 
 
 def test_the_switch_over_stores_the_keys_of_the_old_server(office):

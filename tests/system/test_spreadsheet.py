@@ -167,8 +167,8 @@ ONE, TWO = [(f"{LAN}.61", A)], [(f"{LAN}.61", A), (f"{LAN}.62", B)]
 
 
 @pytest.mark.parametrize("table, options, result, note", [
-    (f"IP;MAC;MAC Wi-Fi\n{LAN}.61;{A};{B}", "", ONE, "second MAC addresses are left out; line 2: several"),
-    (f"IP;MAC;MAC Wi-Fi\n{LAN}.61;{A};{B}", "--update", ONE, "kept in a file"),
+    (f"IP;MAC;MAC Wi-Fi\n{LAN}.61;{A};{B}", "", [(f"{LAN}.61", [A, B])], ""),
+    (f"IP;MAC;MAC Wi-Fi\n{LAN}.11;02:00:00:00:70:11;{B}\n{LAN}.61;{A}", "--update", ONE, "kept in a file"),
     (f"IP;MAC;MAC 2\n{LAN}.61;{A};{B}\n{LAN}.62;{B}", "--edit-settings", TWO, "second MAC addresses are left out; line 3"),
     (f"IP;MAC;MAC 2\n{LAN}.50;02:00:00:00:70:50;{B}", "--edit-settings", [], "second MAC addresses are left out; line 2"),
     (f"IP;MAC;MAC 2\n{LAN}.61;{A};{C}\n{LAN}.62;{B};02:00:0x", "--edit-settings", [(f"{LAN}.61", [A, C]), TWO[1]],
@@ -176,9 +176,9 @@ ONE, TWO = [(f"{LAN}.61", A)], [(f"{LAN}.61", A), (f"{LAN}.62", B)]
     (f"IP;MAC;LAN MAC;Fixed IP\n{LAN}.61;{A};{B};{LAN}.62", "", ONE, '"LAN MAC", is ignored'),
     (f"Name;MAC;Firmware\npc;{A};7.2.1.4", "", [("", A)], "addresses under an unknown heading are left out; line 2"),
     (f"Name;MAC;Seen at\npc;{A};{LAN}.400", "--partial", [("", A)], f"{LAN}.400"),
-    (f"Name;MAC;Seen at;Via\npc;{A};{LAN}.61;{LAN}.62", "", [("", A)], "2 columns could be the address"),
+    (f"Tags;MAC;Seen at;Via\nprint;02:00:00:00:70:50;{LAN}.61;{LAN}.62", "--update", [], '"Seen at" and "Via" could both'),
     (f"Name;MAC;Fixed IP\npc;{A};{LAN}.61\ntv;{B};", "", [("", B), *ONE], "line 3: Fixed IP: the row has no address"),
-    (f"Name;MAC;Fixed IP;MAC 2\npc;{A};{LAN}.61;{B}", "", ONE, "second MAC addresses are left out"),
+    (f"Name;MAC;Fixed IP;MAC 2\npc;{A};{LAN}.61;{A.upper().replace(':', '-')}", "", ONE, "lists a MAC address twice"),
     ("Tags;MAC;Fixed IP\nprint;02:00:00:00:70:50;1.2.3.400", "--update", [], "1.2.3.400"),
     (f"Notes;MAC;Fixed IP\nКасса 11;02:00:00:00:70:11;\nx;{A};{LAN}.61", "--update", ONE, "line 2: Fixed IP"),
 ], ids=range(13))
@@ -190,7 +190,26 @@ def test_a_column_that_a_table_can_do_without_causes_no_refusal(lab, added, tabl
 def test_the_role_operate_imports_a_table_with_second_cards(lab, added):
     status, _, text = https.ask(lab.node, "POST", "/v1/reservations:import?edit-settings=yes", lab.node.tokens["operate"],
                                 f"IP;MAC;MAC Wi-Fi\n{LAN}.61;{A};{B}", "", {"Content-Type": "text/csv"})
-    assert status == 200 and "role admin" in json.loads(text)["notes"][0] and added() == ONE
+    assert status == 200 and json.loads(text)["notes"] == [] and added() == [(f"{LAN}.61", [A, B])]
+
+
+def test_two_columns_that_could_be_meant_are_refused(lab, added):
+    data = f"Name;MAC;Server IP;BMC IP\npc;{A};{LAN}.61;{LAN}.71\ntv;{B};{LAN}.62;{LAN}.72\n".encode()
+    code, _, err = take(lab, data)
+    assert code == 1 and '"Server IP" and "BMC IP" could both be the address' in err and added() == []
+    status, problem = post(lab, "", data)
+    assert status == 422 and [column["number"] for column in problem["rivals"]["columns"]] == [3, 4]
+    assert post(lab, "columns=address:3", data)[0] == 200 and added() == TWO
+
+
+def test_a_heading_without_a_word_for_an_address_replaces_none(lab, before, added):
+    known = f"02:00:00:00:70:50;{LAN}.70"
+    code, _, err = take(lab, f"Tags;MAC;iDRAC\nprint;{known}".encode(), "--update")
+    assert code == 0 and "does not replace the address" in err and export(lab) == before
+    for table in f"MAC;iDRAC\n{known}", f"Tags;MAC;iDRAC\nprint;{known}\n;{A};{LAN}.61":
+        code, _, err = take(lab, table.encode(), "--update")
+        assert code == 1 and "does not replace the address" in err and export(lab) == before
+    assert take(lab, f"MAC;Device IP\n{known}".encode(), "--update")[1].endswith("changed: 1\n")
 
 
 def test_no_new_reservation_goes_without_its_fixed_address(lab, added):
@@ -225,6 +244,23 @@ def test_the_dashboard_shows_and_applies_the_differences(lab, before):
         page.press("Import")
         page.sees("30 reservations are changed.")
     assert export(lab).count("Склад; стол") == 23
+
+
+def test_the_dashboard_asks_which_column_is_meant(lab, added):
+    with Browser(lab.node.namespace, lab.folder) as page:
+        page.enter(lab.node, "operate", "machines")
+        choose(lab, page, f"Имя;MAC свитча;Устройство;Текущий IP;Адрес\npc;{B};{A};{LAN}.71;{LAN}.61\n".encode())
+        page.sees("Which column has the MAC address?")
+        page.choose("Column", "Устройство")
+        page.press("Review")
+        page.sees("Which column has the address?")
+        page.looks_right("import-columns")
+        page.choose("Column", "Адрес")
+        page.press("Review")
+        page.sees("Import 1 reservation", f"+ {LAN}.61  {A}")
+        page.press("Import")
+        page.sees("1 reservation is imported.")
+    assert added() == ONE
 
 
 def test_clients_get_the_new_values(lab, before):

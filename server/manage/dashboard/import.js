@@ -5,6 +5,7 @@ import { toNumber, toSubnet } from "./address.js";
 import { ask, ifMatch } from "./ask.js";
 import { at, h } from "./dom.js";
 import { changesOf } from "./import_changes.js";
+import { askForColumn } from "./import_columns.js";
 import { askMap, cellsOf, picture } from "./map.js";
 import { effectOf, namesOf } from "./review.js";
 import { ASKS, explain, field, propose, tell } from "./tell.js";
@@ -26,7 +27,7 @@ import { count, listed, plural, prose, sentence } from "./words.js";
 /**
  * @typedef {{address: string, to: string, hostname: ?string}} Hit
  * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], index: number, etag?: number}} Outcome
- * @typedef {{name: string, body: Blob, charset: string}} Upload
+ * @typedef {{name: string, body: Blob, charset: string, columns: string}} Upload
  */
 
 /**
@@ -51,13 +52,13 @@ const SHOWN_KEYS = ["address", "address6", "prefixes", "hw-address", "client-id"
  * @param {object} [more] headers
  * @returns {Promise<Outcome>}
  */
-function send({ name, body, charset }, query, more = {}) {
+function send({ name, body, charset, columns }, query, more = {}) {
   const type = charset ? `text/csv; charset=${charset}` : "text/csv";
   // For the audit log. A header takes one character for each byte, and no line break.
   const file = String.fromCharCode(...new TextEncoder().encode(name.replace(/\p{Cc}/gu, " ")));
   const headers = { "Content-Type": type, "Leasehold-File": file, ...more };
   const how = { method: "POST", body, headers, patienceMs: PATIENCE_MS };
-  return ask(`/v1/reservations:import?${query}`, how).catch((error) => {
+  return ask(`/v1/reservations:import?${query}&columns=${columns}`, how).catch((error) => {
     throw error.status === 413 ? new Error("the file is too large; split it") : error;
   });
 }
@@ -257,10 +258,10 @@ function titleOf(added, changed) {
 /**
  * Replaces the dialog that asked for the file by the review.
  * @param {Upload} upload
- * @param {Element} input the file field, which is gone if the person has cancelled
+ * @param {Trial} trial
+ * @param {Element} input a field of that dialog, which is gone if the person has cancelled
  */
-async function review(upload, input) {
-  const trial = await tryOut(upload);
+async function review(upload, trial, input) {
   const { results } = trial.outcome;
   const added = results.filter(isNew);
   const changed = results.filter(isChanged);
@@ -298,6 +299,26 @@ async function review(upload, input) {
   return ASKS;
 }
 
+/**
+ * Reviews the file, once the person has chosen among the columns that could be meant.
+ * @param {Upload} upload
+ * @param {Element} input as for review()
+ * @returns {Promise<unknown>}
+ */
+async function read(upload, input) {
+  try {
+    return await review(upload, await tryOut(upload), input);
+  } catch (error) {
+    if (!error.problem?.rivals || !input.closest("dialog[open]")) {
+      throw error;
+    }
+    /** @type {HTMLDialogElement} */ (at("ask")).close();
+    askForColumn(upload.name, error.problem.rivals,
+      (choice, select) => read({ ...upload, columns: `${upload.columns},${choice}` }, select));
+    return ASKS;
+  }
+}
+
 export function askToImport() {
   const input = h("input", { type: "file", accept: ".csv,.tsv,.txt,text/csv" });
   const charset = { name: "charset", pattern: "[\\w.:\\-]*", placeholder: "automatic" };
@@ -313,7 +334,7 @@ export function askToImport() {
       const [file] = input.files;
       // A copy, so that the import has the bytes of the review, even if the file is saved again.
       const body = new Blob([await file.arrayBuffer()]);
-      return review({ name: file.name, body, charset: values.charset }, input);
+      return read({ name: file.name, body, charset: values.charset, columns: "ask" }, input);
     },
   });
 }

@@ -136,7 +136,6 @@ TEST(a_column_that_a_table_can_do_without_does_not_spoil_it)
         { "name,mac,MAC 2\npc," MAC "," MAC "\n",                     PC                                            },
         { "name,mac,MAC 2\npc,," MAC "\n",                            PC                                            },
         { "name,mac,Last IP\npc," MAC ",10.0.0.5\n",                  PC                                            },
-        { "name,mac,a,b\npc," MAC ",10.0.0.5,10.0.0.6\n",             PC                                            },
         { "name,mac,Fixed IP\npc," MAC ",none\n,,10.0.0.5\n",         PC                                            },
         { "name,mac,via\npc," MAC ",10.0.0.1\npc," MAC ",10.0.0.1\n", PC PC                                         },
         { "name,mac,info\npc," MAC ",10.0.0.1\npc," MAC ",a\n,,b\n",  PC PC                                         },
@@ -152,6 +151,128 @@ TEST(a_column_that_a_table_can_do_without_does_not_spoil_it)
     for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
         assert_string_equal(read_all(rows[i].file, false), rows[i].read);
     }
+}
+
+/* Returns a table of two hosts with @headings. In the second column, the first host has what is
+ * meant; in the third, it has something else of the same kind. */
+static const char *table_of(const char *headings, bool of_macs)
+{
+    static char text[256];
+
+    (void)snprintf(
+        text,
+        sizeof text,
+        of_macs ? "IP;%s\n10.0.0.5;" MAC ";02:00:00:00:01:01\n;" MAC2 ";02:00:00:00:01:02\n"
+                : "MAC;%s\n" MAC ";10.0.0.5;10.0.1.5\n" MAC2 ";10.0.0.6;10.0.1.6\n",
+        headings);
+    return text;
+}
+
+TEST(of_two_columns_one_is_taken_only_for_a_reason)
+{
+    static const struct {
+        const char *headings;
+        bool of_macs, is_refused;
+    } rows[] = {
+        { "Адрес;Старый IP",          false, false },
+        { "Адрес;СТАРЫЙ IP",          false, false },
+        { "LAN;IP коммутатора",       false, false },
+        { "IP-адрес;iDRAC",           false, false },
+        { "Статический IP;iDRAC",     false, false },
+        { "Server IP;Old IP",         false, false },
+        { "Golden IP;Gateway",        false, false },
+        { "LAN;Last IP",              false, false },
+        { "IP;New IP",                false, false },
+        { "Server IP;BMC IP",         false, true  },
+        { "LAN;BMC IP",               false, true  },
+        { "LAN;iDRAC",                false, true  },
+        { "Last IP;AP IP",            false, true  },
+        { "Адрес;Текущий IP",         false, true  },
+        { "Device;Старый MAC",        true,  false },
+        { "Физический адрес;BSSID",   true,  false },
+        { "MAC-адрес;BSSID",          true,  false },
+        { "Server MAC;BMC MAC",       true,  true  },
+        { "eth0;BMC MAC address",     true,  true  },
+        { "Device;MAC точки доступа", true,  true  },
+    };
+
+    static const char first[] = "{\"address\":\"10.0.0.5\",\"hw-address\":[\"" MAC "\"]}";
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        const char *text = table_of(rows[i].headings, rows[i].of_macs);
+        const char *expected = rows[i].is_refused ? "could both be" : first;
+
+        if (strstr(read_all(text, false), expected) == NULL) {
+            fail_msg("%s: %s", rows[i].headings, read_all(text, false));
+        }
+        assert_non_null(strstr(read_all(text, true), strchr(rows[i].headings, ';') + 1));
+    }
+    assert_string_equal(
+        read_all(table_of("IP;New IP", false), true),
+        "column 3, \"New IP\", is ignored, although it could be the address\n");
+    assert_string_equal(
+        read_all("MAC-адрес;Бывший IP\n", true),
+        "column 2, \"Бывший IP\", is read as the address\n");
+}
+
+TEST(a_person_chooses_among_rivals)
+{
+    static const char *const wrong[] = {
+        "address:4", "address:", "address:2x", "ip:2", "x:1", "2"
+    };
+    const struct bytes text = bytes_of_text(table_of("LAN;BMC IP", false));
+    struct reservation_csv csv;
+    struct reservation_csv_row row;
+
+    json_decref(reservation_csv_begin_with(&csv, text, ~0u, "ask", NULL));
+
+    json_t *rivals = reservation_csv_rivals(&csv);
+    char *shown = json_dumps(rivals, JSON_COMPACT);
+
+    assert_string_equal(
+        shown,
+        "{\"key\":\"address\",\"columns\":[{\"number\":2,\"heading\":\"LAN\",\"example\":\"10.0.0."
+        "5\"},"
+        "{\"number\":3,\"heading\":\"BMC IP\",\"example\":\"10.0.1.5\"}]}");
+    free(shown);
+    json_decref(rivals);
+    assert_null(reservation_csv_begin_with(&csv, text, ~0u, "ask,address:2", NULL));
+    assert_null(reservation_csv_doubt(&csv, "address"));
+    assert_true(reservation_csv_next(&csv, &row));
+    assert_string_equal(json_string_value(json_object_get(row.fields, "address")), "10.0.0.5");
+    json_decref(row.fields);
+    assert_null(reservation_csv_begin_with(&csv, text, 0, "address:0", NULL));
+    assert_false(reservation_csv_has_column(&csv, "address"));
+    for (unsigned i = 0; i < ARRAY_LENGTH(wrong); i++) {
+        json_t *fault = reservation_csv_begin_with(&csv, text, 0, wrong[i], NULL);
+
+        assert_non_null(strstr(json_string_value(fault), "columns: expected"));
+        json_decref(fault);
+    }
+}
+
+TEST(a_list_needs_no_header)
+{
+    static const char *const files[] = {
+        MAC ",10.0.0.5\n" MAC2 ",10.0.0.6,host\n",
+        "# hosts\n\n10.0.0.5;;" MAC "\n10.0.0.6;host;" MAC2 "\n",
+        MAC "\t10.0.0.5\t10.0.0.1\t\t12h\n" MAC2 "\t10.0.0.6\t10.0.0.1\thost\t12h\n",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
+        assert_string_equal(
+            read_all(files[i], false),
+            "{\"address\":\"10.0.0.5\",\"hw-address\":[\"" MAC "\"]}"
+            "{\"address\":\"10.0.0.6\",\"hostname\":\"host\",\"hw-address\":[\"" MAC2 "\"]}");
+        assert_false(reservation_csv_has_header(bytes_of_text(files[i])));
+    }
+    assert_string_equal(
+        read_all("10.0.0.5," MAC, true),
+        "the file has no header\ncolumn 1 is read as the address\n"
+        "column 2 is read as the hw-address\n");
+    assert_non_null(
+        strstr(read_all(MAC ",10.0.0.5,10.0.0.6", false), "the columns 2 and 3 could both be"));
+    assert_non_null(strstr(read_all(MAC ",10.0.0.5\n" MAC2 ",10.0.0.5", false), "no header is"));
 }
 
 TEST(a_row_of_any_length_takes_little_memory)
@@ -185,7 +306,7 @@ TEST(what_is_wrong_or_ambiguous_is_named)
         const char *file, *said;
     } rows[] = {
         { "",                                              "no header is found"                                       },
-        { "10.0.0.5," MAC "\n",                            "no header is found"                                       },
+        { "printer," MAC "\n",                             "no header is found"                                       },
         { "ip,hostname\n10.0.0.5,a\n",                     "no header is found"                                       },
         { "ip,mac,IP address\n",                           "line 1: the columns \"ip\" and \"IP address\" could both" },
         { "mac,a,b\n,10.0.0.1,10.0.0.2\n",                 "line 1: the columns \"a\" and \"b\" could both"           },
@@ -221,6 +342,9 @@ int main(void)
         cmocka_unit_test(the_tables_of_other_commands_and_of_windows_are_read),
         cmocka_unit_test(no_address_is_lost_under_an_unknown_heading),
         cmocka_unit_test(a_column_that_a_table_can_do_without_does_not_spoil_it),
+        cmocka_unit_test(of_two_columns_one_is_taken_only_for_a_reason),
+        cmocka_unit_test(a_person_chooses_among_rivals),
+        cmocka_unit_test(a_list_needs_no_header),
         cmocka_unit_test(a_row_of_any_length_takes_little_memory),
         cmocka_unit_test(what_is_ignored_is_told),
         cmocka_unit_test(a_text_that_begins_like_a_remark_is_a_row),

@@ -1,487 +1,24 @@
 #include "server/manage/admin/reservations/reservation_csv.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/ip6.h"
 #include "base/own.h"
 #include "base/pasted.h"
-#include "base/printable.h"
 #include "proto/identifier.h"
 #include "proto/option/text.h"
+#include "server/manage/admin/reservations/csv_columns.h"
 #include "server/manage/admin/reservations/csv_damage.h"
+#include "server/manage/admin/reservations/csv_guess.h"
 #include "server/services/json/bounded.h"
 #include "server/services/json/member.h"
 
+/* Reads the cells of each row, by the columns that csv_columns.c has found. */
+
 enum {
-    HEADING_MAX = 64,
-    QUOTED_MAX = 64,
     ROW_BYTES_MAX = 32 * 1024, /* in the cells that are read; far more than a reservation has */
 };
-
-/* How a cell is parsed. */
-enum cell_kind {
-    CELL_VALUE,     /* one value, trimmed */
-    CELL_ADDRESS,   /* one IPv4 address */
-    CELL_NUMBER,    /* a whole number, which a spreadsheet may write as 1.00 */
-    CELL_TEXT,      /* verbatim */
-    CELL_COMMENT,   /* verbatim, but line breaks become spaces */
-    CELL_LIST,      /* values separated by whitespace, commas or semicolons */
-    CELL_ADDRESSES, /* such a list of IPv4 and IPv6 addresses */
-    CELL_MACS,      /* MAC addresses, separated by commas, slashes or lines */
-    CELL_CLIENT,    /* a MAC address, under a heading that could also mean another ID */
-    CELL_AGENT_ID,  /* text or hex, which must be unambiguous */
-    CELL_JSON,
-};
-
-struct reservation_column {
-    const char *key;
-    enum cell_kind kind;
-    bool names_client;
-    /* Alternative headings: lower-case letters and digits only, each enclosed in spaces. */
-    const char *others;
-    const char *vague; /* headings that count only if no other column has this key */
-};
-
-/* clang-format off */
-static const struct reservation_column columns[] = {
-    { "address", CELL_ADDRESSES, false,
-      " ip ipaddress ipaddr ipv4 ipv4address fixedaddress reservedaddress reservedip staticip ", "" },
-    { "network", CELL_VALUE, false, "", "" },
-    { "subnet", CELL_VALUE, false, "", "" },
-    { "hw-address", CELL_MACS, true,
-      " mac macaddress macaddr hwaddr hardwareaddress physicaladdress ethernetaddress ",
-      " mac1 macaddress1 lanmac maclan " },
-    { "hw-type", CELL_NUMBER, false, "", "" },
-    { "client-id", CELL_VALUE, true, " clientidentifier ", "" },
-    { "duid", CELL_VALUE, true, " clientduid ", "" },
-    { "circuit-id", CELL_AGENT_ID, true, " agentcircuitid ", "" },
-    { "remote-id", CELL_AGENT_ID, true, " agentremoteid ", "" },
-    { "interface-id", CELL_AGENT_ID, true, "", "" },
-    { "subscriber-id", CELL_AGENT_ID, true, "", "" },
-    { "relay-id", CELL_VALUE, true, "", "" },
-    { "address6", CELL_LIST, false, " ipv6 ipv6address ip6 ", "" },
-    { "prefixes", CELL_LIST, false, " prefix ipv6prefix delegatedprefix ", "" },
-    { "hostname", CELL_VALUE, false, " computername ", " host name " },
-    { "next-server", CELL_ADDRESS, false, "", "" },
-    { "boot-file", CELL_TEXT, false, " bootfilename ", "" },
-    { "server-name", CELL_TEXT, false, "", "" },
-    { "options", CELL_JSON, false, "", "" },
-    { "options6", CELL_JSON, false, "", "" },
-    { "classes", CELL_LIST, false, "", "" },
-    { "tags", CELL_LIST, false, "", "" },
-    { "comment", CELL_COMMENT, false, " comments ", " description note notes remark remarks " },
-};
-/* clang-format on */
-
-/* The column CLIENT of `reservation list`, and ClientId in a Windows export, which has a
- * ScopeId. */
-static const struct reservation_column client = { "hw-address", CELL_CLIENT, true, "", " client " };
-
-/* The second MAC address of a host, which has the same address. */
-static const struct reservation_column second_mac = {
-    "hw-address", CELL_MACS, false, " mac2 macaddress2 wifimac macwifi wlanmac macwlan ", ""
-};
-
-static const struct reservation_column found_address = { "address", CELL_ADDRESSES, false, "", "" };
-static const struct reservation_column found_address6 = { "address6", CELL_LIST, false, "", "" };
-
-static bool is_extra(const struct reservation_column *c)
-{
-    return c == &second_mac || c == &found_address || c == &found_address6;
-}
-
-const char *reservation_csv_heading(unsigned column)
-{
-    return column < ARRAY_LENGTH(columns) ? columns[column].key : NULL;
-}
-
-static const char *quoted(struct bytes text, char out[QUOTED_MAX])
-{
-    return printable_utf8(text, out, QUOTED_MAX);
-}
-
-/* --- the header --- */
-
-/* Normalizes @heading to the format of `others` and `vague`. */
-static const char *simplify(struct bytes heading, char out[HEADING_MAX])
-{
-    size_t n = 0;
-
-    out[n++] = ' ';
-    for (size_t i = 0; i < heading.n && n < HEADING_MAX - 2; i++) {
-        char c = ascii_lower((char)heading.at[i]);
-
-        if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
-            out[n++] = c;
-        }
-    }
-    out[n++] = ' ';
-    out[n] = '\0';
-    return out;
-}
-
-static bool is_vague(const struct reservation_column *column, const struct csv_cell *heading)
-{
-    char name[HEADING_MAX];
-
-    return strstr(column->vague, simplify(heading->text, name)) != NULL;
-}
-
-static const struct reservation_column *column_of(const struct csv_cell *heading)
-{
-    char name[HEADING_MAX];
-    char key[HEADING_MAX];
-
-    (void)simplify(heading->text, name);
-    for (const struct reservation_column *c = columns; c < columns + ARRAY_LENGTH(columns); c++) {
-        if (strcmp(name, simplify(bytes_of_text(c->key), key)) == 0 ||
-            strstr(c->others, name) != NULL || is_vague(c, heading)) {
-            return c;
-        }
-    }
-    return strstr(second_mac.others, name) != NULL ? &second_mac
-           : is_vague(&client, heading)            ? &client
-                                                   : NULL;
-}
-
-/* Returns the index of the header cell for @key, or -1. The extras do not count. */
-static int place_of(const struct reservation_csv *csv, const char *key)
-{
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        const struct reservation_column *c = csv->columns[i];
-
-        if (c != NULL && !is_extra(c) && strcmp(c->key, key) == 0) {
-            return (int)i;
-        }
-    }
-    return -1;
-}
-
-/* --- columns that only their values tell --- */
-
-enum value_kind { VALUE_OTHER, VALUE_IPV4, VALUE_IPV6, VALUE_MAC };
-
-/* It looks at the first word, and takes a mistyped IPv4 address for one too. */
-static enum value_kind kind_of(struct bytes cell)
-{
-    char text[QUOTED_MAX];
-    char restored[IP4_TEXT_MAX];
-    struct identifier mac;
-    struct ip6 address;
-    unsigned n_dots = 0;
-
-    (void)quoted(pasted_trim(cell), text);
-    text[strcspn(text, " ,;/")] = '\0';
-    for (const char *at = text; *at != '\0'; at++) {
-        n_dots += *at == '.';
-    }
-    if ((n_dots == 3 && text[strspn(text, "0123456789.")] == '\0') ||
-        csv_restore_address(text, restored) != text) {
-        return strncmp(text, "255.", strlen("255.")) == 0 ? VALUE_OTHER : VALUE_IPV4;
-    }
-    if (ip6_parse(text, &address)) {
-        return strncasecmp(text, "fe80:", strlen("fe80:")) == 0 ? VALUE_OTHER : VALUE_IPV6;
-    }
-    return strpbrk(text, ":-.") != NULL && identifier_parse(IDENTIFIER_MAC, text, &mac) &&
-                   mac.n == 6
-               ? VALUE_MAC
-               : VALUE_OTHER;
-}
-
-/* Headings of addresses that are not the host's own or no longer, and of those that are to be. The
- * Russian words lack their first letter, which may be a capital. */
-static const char words_of_others[] = "gateway gw router dns server switch scope relay last old "
-                                      "previous former extern люз ервер оутер оммутатор ослед "
-                                      "тарый режн нешн";
-static const char words_of_own[] = "ip addr adres fix fest stati reserv assign дрес татич";
-
-/* A word counts at the beginning of one: "OldIP" has two, and "Household" has none. */
-static bool has_word(const struct csv_cell *heading, const char *words)
-{
-    char text[QUOTED_MAX];
-    char word[HEADING_MAX];
-    bool has = false;
-
-    (void)quoted(heading->text, text);
-    for (const char *at = words; !has && *at != '\0'; at += *at == ' ') {
-        (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(at, " "), at);
-        for (const char *c = text; !has && (c = strcasestr(c, word)) != NULL; c++) {
-            has = c == text || c[0] != word[0] || c[-1] < 'a' || c[-1] > 'z';
-        }
-        at += strlen(word);
-    }
-    return has;
-}
-
-enum likeness { UNLIKE, LIKELY, SURE };
-
-struct tally {
-    struct bytes last;
-    unsigned n, n_new; /* cells, and those that differ from the one before */
-};
-
-/* Unless the @heading says so, most values must @fit, and differ from row to row. */
-static enum likeness likeness_of(
-    const struct csv_cell *heading, struct tally fit, struct tally unfit)
-{
-    if (fit.n == 0 || has_word(heading, words_of_others)) {
-        return UNLIKE;
-    }
-    if (has_word(heading, words_of_own)) {
-        return SURE;
-    }
-    return 2 * fit.n_new > fit.n && fit.n_new >= unfit.n_new ? LIKELY : UNLIKE;
-}
-
-/* Judges whether the cells of the header without a sure meaning have values of @kind in the next
- * @n_rows rows. Returns the best result. */
-static enum likeness weigh(
-    const struct reservation_csv *csv, enum value_kind kind, size_t n_rows, enum likeness *ret_each)
-{
-    struct tally tallies[CSV_CELLS_MAX][2] = { 0 };
-    struct csv_reader reader = csv->reader;
-    struct csv_record row;
-    enum likeness best = UNLIKE;
-
-    while (n_rows-- > 0 && csv_next(&reader, &row)) {
-        for (unsigned i = 0; i < row.n && i < csv->header.n; i++) {
-            const struct reservation_column *c = csv->columns[i];
-            const struct bytes text = row.cells[i].text;
-
-            if (text.n > 0 &&
-                (c == NULL || (c->kind == CELL_VALUE && is_vague(c, &csv->header.cells[i])))) {
-                struct tally *t = &tallies[i][kind_of(text) != kind];
-
-                *t = (struct tally){ text, t->n + 1, t->n_new + !bytes_equal(t->last, text) };
-            }
-        }
-    }
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        ret_each[i] = likeness_of(&csv->header.cells[i], tallies[i][0], tallies[i][1]);
-        best = ret_each[i] > best ? ret_each[i] : best;
-    }
-    return best;
-}
-
-/* Gives @column the cells of the header that weigh most. If there are several, they become rivals,
- * but those that are merely likely extras are left out. */
-static void take_by_values(
-    struct reservation_csv *csv,
-    const struct reservation_column *column,
-    enum value_kind kind,
-    size_t n_rows)
-{
-    enum likeness likeness[CSV_CELLS_MAX] = { UNLIKE };
-    const enum likeness best = weigh(csv, kind, n_rows, likeness);
-    unsigned n = 0;
-
-    for (unsigned i = 0; best != UNLIKE && i < csv->header.n; i++) {
-        n += likeness[i] == best;
-    }
-    if (is_extra(column) && n > 1 && best == LIKELY) {
-        (void)json_array_append_new(
-            csv->notes,
-            json_sprintf("%u columns could be the %s, so none is; rename one", n, column->key));
-        return;
-    }
-    if (is_extra(column) && n > 0) {
-        csv->extras |= RESERVATION_CSV_FOUND_ADDRESSES;
-        csv->is_sure |= best == SURE;
-        n = csv->left_out & RESERVATION_CSV_FOUND_ADDRESSES ? 0 : n;
-    }
-    for (unsigned i = 0; n > 0 && i < csv->header.n; i++) {
-        csv->columns[i] = likeness[i] == best ? column : csv->columns[i];
-    }
-}
-
-static const struct reservation_column *column_named(const char *key)
-{
-    return column_of(&(struct csv_cell){ .text = bytes_of_text(key) });
-}
-
-static void find_addresses(struct reservation_csv *csv, bool as_extras, size_t n_rows)
-{
-    if (place_of(csv, "address") >= 0) {
-        return;
-    }
-    take_by_values(csv, as_extras ? &found_address : column_named("address"), VALUE_IPV4, n_rows);
-    if (place_of(csv, "address6") < 0 && place_of(csv, "prefixes") < 0) {
-        take_by_values(
-            csv, as_extras ? &found_address6 : column_named("address6"), VALUE_IPV6, n_rows);
-    }
-}
-
-/* --- finding the header --- */
-
-static unsigned count_known(const struct reservation_csv *csv, bool *ret_names_client)
-{
-    unsigned n = 0;
-
-    *ret_names_client = false;
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        n += csv->columns[i] != NULL;
-        *ret_names_client |= csv->columns[i] != NULL && csv->columns[i]->names_client;
-    }
-    return n;
-}
-
-/* Maps the cells of csv->header to columns. If @by_values, one known heading is enough for a start,
- * and those like "MAC 1" and "MAC 2" count. Returns false if the row is not a header. */
-static bool take_header(struct reservation_csv *csv, bool by_values)
-{
-    char name[HEADING_MAX];
-    bool is_of_windows = false;
-    bool names_client = false;
-
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        is_of_windows |= strcmp(simplify(csv->header.cells[i].text, name), " scopeid ") == 0;
-    }
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        const struct reservation_column *c = column_of(&csv->header.cells[i]);
-
-        if (!by_values && c != NULL && c->kind == CELL_MACS &&
-            (c == &second_mac || is_vague(c, &csv->header.cells[i]))) {
-            c = NULL;
-        }
-        csv->columns[i] =
-            is_of_windows && c != NULL && strcmp(c->key, "client-id") == 0 ? &client : c;
-    }
-    if (by_values && count_known(csv, &names_client) > 0) {
-        find_addresses(csv, false, RESERVATION_CSV_TITLE_MAX);
-        if (!names_client) {
-            take_by_values(csv, column_named("hw-address"), VALUE_MAC, RESERVATION_CSV_TITLE_MAX);
-        }
-    }
-    return count_known(csv, &names_client) >= 2 && names_client && csv->header.fault == NULL;
-}
-
-/* Finds header and separator, and leaves csv->reader after the header. */
-static bool find_header(struct reservation_csv *csv, struct bytes text, bool by_values)
-{
-    for (const char *separator = ",;\t|"; *separator != '\0'; separator++) {
-        csv->reader = (struct csv_reader){ text, (uint8_t)*separator, 1 };
-        csv->has_title = false;
-        for (unsigned n = 0; n <= RESERVATION_CSV_TITLE_MAX && csv_next(&csv->reader, &csv->header);
-             n++) {
-            if (take_header(csv, by_values)) {
-                return true;
-            }
-            csv->has_title |= csv->header.n > 0;
-        }
-    }
-    return false;
-}
-
-bool reservation_csv_has_header(struct bytes text)
-{
-    struct reservation_csv csv = { 0 };
-
-    return find_header(&csv, text, false) || find_header(&csv, text, true);
-}
-
-/* If two columns have the same key, ignores the one with the vague heading. Returns an error
- * message if that does not decide, else NULL. */
-static json_t *settle_rivals(struct reservation_csv *csv, unsigned a, unsigned b)
-{
-    const struct csv_cell *headings = csv->header.cells;
-    char first[QUOTED_MAX];
-    char second[QUOTED_MAX];
-
-    if (csv->columns[a] == NULL || csv->columns[b] == NULL || csv->columns[a] == &second_mac ||
-        csv->columns[b] == &second_mac || strcmp(csv->columns[a]->key, csv->columns[b]->key) != 0) {
-        return NULL;
-    }
-
-    bool is_a_vague = is_vague(csv->columns[a], &headings[a]);
-
-    if (is_a_vague != is_vague(csv->columns[b], &headings[b])) {
-        csv->columns[is_a_vague ? a : b] = NULL;
-        return NULL;
-    }
-    return json_sprintf(
-        "line %u: the columns \"%s\" and \"%s\" could both be the %s; rename or remove one",
-        csv->header.line,
-        quoted(headings[a].text, first),
-        quoted(headings[b].text, second),
-        csv->columns[a]->key);
-}
-
-static void note_columns(const struct reservation_csv *csv, json_t *notes)
-{
-    char heading[QUOTED_MAX];
-
-    if (csv->has_title) {
-        (void)json_array_append_new(
-            notes,
-            json_sprintf("the header is in line %u; what is above is ignored", csv->header.line));
-    }
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        const struct reservation_column *c = csv->columns[i];
-
-        (void)quoted(csv->header.cells[i].text, heading);
-        if (c == NULL) {
-            (void)json_array_append_new(
-                notes, json_sprintf("column %u, \"%s\", is ignored", i + 1, heading));
-        } else if (c != &client && c != column_of(&csv->header.cells[i])) {
-            (void)json_array_append_new(
-                notes,
-                json_sprintf("column %u, \"%s\", is read as the %s", i + 1, heading, c->key));
-        }
-    }
-}
-
-json_t *reservation_csv_begin(
-    struct reservation_csv *csv, struct bytes text, unsigned left_out, json_t *notes)
-{
-    json_t *fault = NULL;
-
-    *csv = (struct reservation_csv){ .left_out = left_out, .notes = notes };
-    if (text.n > 0 && memchr(text.at, '\0', text.n) != NULL) {
-        return json_string("the file is not text; in a spreadsheet, save it as CSV");
-    }
-
-    const bool is_by_headings = find_header(csv, text, false);
-
-    if (!is_by_headings && !find_header(csv, text, true)) {
-        return json_string("no header is found; expected a row that names the columns, like "
-                           "address,hw-address,hostname,comment");
-    }
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        if (column_of(&csv->header.cells[i]) == &second_mac) {
-            csv->columns[i] = place_of(csv, "hw-address") >= 0 ? &second_mac : NULL;
-            csv->extras |= csv->columns[i] != NULL ? RESERVATION_CSV_SECOND_MACS : 0;
-        }
-    }
-    find_addresses(csv, is_by_headings, SIZE_MAX);
-    for (unsigned b = 1; b < csv->header.n; b++) {
-        for (unsigned a = 0; a < b && fault == NULL; a++) {
-            fault = settle_rivals(csv, a, b);
-        }
-    }
-    note_columns(csv, notes);
-    csv->notes = NULL;
-    return fault;
-}
-
-/* A column such as "Name" also has names for people, like "Printer upstairs". */
-static bool has_vague_names(const struct reservation_csv *csv)
-{
-    const int i = place_of(csv, "hostname");
-
-    return i >= 0 && is_vague(csv->columns[i], &csv->header.cells[i]);
-}
-
-bool reservation_csv_has_column(const struct reservation_csv *csv, const char *key)
-{
-    return place_of(csv, key) >= 0 && (strcmp(key, "hostname") != 0 || !has_vague_names(csv));
-}
-
-bool reservation_csv_is_export(const struct reservation_csv *csv)
-{
-    return place_of(csv, "network") >= 0 && place_of(csv, "subnet") >= 0;
-}
 
 /* --- cells --- */
 
@@ -540,12 +77,12 @@ static json_t *take_addresses(json_t *fields, char *text)
 static json_t *take_identifier(json_t *fields, const struct reservation_column *c, const char *text)
 {
     enum identifier_kind kind = c->kind == CELL_CLIENT ? IDENTIFIER_MAC : IDENTIFIER_AGENT_ID;
-    char shown[QUOTED_MAX];
+    char shown[CSV_QUOTED_MAX];
     char printed[IDENTIFIER_TEXT_MAX];
     struct identifier id;
     bool is_read = identifier_parse(kind, text, &id);
 
-    (void)quoted(bytes_of_text(text), shown);
+    (void)csv_quoted(bytes_of_text(text), shown);
     if (c->kind == CELL_CLIENT && (!is_read || id.n != 6 || strpbrk(text, ":-.") == NULL)) {
         return json_sprintf(
             "\"%s\" may be any kind of identifier; expected a MAC address like 02:00:00:00:00:01, "
@@ -584,12 +121,12 @@ static void drop_zero_fraction(char *number)
 /* Parses the cell @text into @fields. Returns NULL, or an error message. */
 static json_t *take_text(json_t *fields, const struct reservation_column *c, char *text)
 {
-    char shown[QUOTED_MAX];
+    char shown[CSV_QUOTED_MAX];
 
     if (c->names_client && csv_is_rounded(text)) {
         return json_sprintf(
             "a spreadsheet has rounded it to the number %s; type it again, in a column of text",
-            quoted(bytes_of_text(text), shown));
+            csv_quoted(bytes_of_text(text), shown));
     }
     switch (c->kind) {
     case CELL_ADDRESS:
@@ -691,15 +228,11 @@ static void move_name_to_comment(json_t *fields)
 static bool take_second_mac(const struct reservation_csv *csv, struct csv_cell cell, json_t *fields)
 {
     json_t *macs = json_object_get(fields, "hw-address");
-    char text[QUOTED_MAX];
+    char text[CSV_QUOTED_MAX];
     struct identifier mac;
-    bool has_client = false;
 
-    for (unsigned i = 0; i < ARRAY_LENGTH(columns); i++) {
-        has_client |= columns[i].names_client && json_object_get(fields, columns[i].key) != NULL;
-    }
-    if (!identifier_parse(IDENTIFIER_MAC, quoted(pasted_trim(cell.text), text), &mac) ||
-        mac.n != 6 || (has_client && !json_is_array(macs))) {
+    if (!identifier_parse(IDENTIFIER_MAC, csv_quoted(pasted_trim(cell.text), text), &mac) ||
+        mac.n != 6 || (csv_columns_name_client(fields) && !json_is_array(macs))) {
         return false;
     }
 
@@ -720,34 +253,35 @@ static json_t *take_extra(
     const struct reservation_column *c = csv->columns[i];
     const struct csv_cell cell = i < record->n ? record->cells[i] : (struct csv_cell){ 0 };
     const bool is_row = json_object_size(fields) > 0;
-    char text[QUOTED_MAX];
-    char heading[QUOTED_MAX];
+    char text[CSV_QUOTED_MAX];
+    char heading[CSV_QUOTED_MAX];
 
-    (void)quoted(pasted_trim(cell.text), text);
-    if (is_row && c != &second_mac &&
-        ((text[0] >= '0' && text[0] <= '9') || kind_of(cell.text) == VALUE_IPV6) &&
+    (void)csv_quoted(pasted_trim(cell.text), text);
+    if (is_row && c != &csv_column_second_mac &&
+        ((text[0] >= '0' && text[0] <= '9') || csv_value_of(cell.text) == CSV_IPV6) &&
         strcasecmp(member_text(fields, "subnet"), RESERVATION_CSV_EVERYWHERE) != 0) {
         return take_cell(fields, c, cell);
     }
-    if (text[0] == '\0' ? is_row && c == &found_address
-                        : !is_row || c != &second_mac || !take_second_mac(csv, cell, fields)) {
+    if (text[0] == '\0'
+            ? is_row && c == &csv_column_found_address
+            : !is_row || c != &csv_column_second_mac || !take_second_mac(csv, cell, fields)) {
         (void)json_array_append_new(
             csv->notes,
             json_sprintf(
                 text[0] == '\0' ? "line %u: %s: the row has no address%s"
                                 : "line %u: %s: \"%s\" is left out",
                 record->line,
-                quoted(csv->header.cells[i].text, heading),
+                csv_quoted(csv->header.cells[i].text, heading),
                 text));
     }
     return NULL;
 }
 
-static json_t *fault_in(const struct csv_cell *heading, json_t *why_take)
+static json_t *fault_in(const struct reservation_csv *csv, unsigned i, json_t *why_take)
 {
-    char text[QUOTED_MAX];
+    char text[CSV_QUOTED_MAX];
     json_t *fault =
-        json_sprintf("%s: %s", quoted(heading->text, text), json_string_value(why_take));
+        json_sprintf("%s: %s", csv_column_heading(csv, i, text), json_string_value(why_take));
 
     json_decref(why_take);
     return fault;
@@ -772,22 +306,24 @@ static json_t *take_cells(
 
         size += c == NULL ? 0 : record->cells[i].text.n;
 
-        json_t *why = size > ROW_BYTES_MAX       ? json_string("it is too long for a reservation")
-                      : c == NULL || is_extra(c) ? NULL
-                                                 : take_cell(fields, c, record->cells[i]);
+        json_t *why = size > ROW_BYTES_MAX ? json_string("it is too long for a reservation")
+                      : c == NULL || csv_column_is_extra(c)
+                          ? NULL
+                          : take_cell(fields, c, record->cells[i]);
 
         if (why != NULL) {
-            return fault_in(&csv->header.cells[i], why);
+            return fault_in(csv, i, why);
         }
     }
     for (unsigned i = 0; i < csv->header.n; i++) {
-        json_t *why = is_extra(csv->columns[i]) ? take_extra(csv, record, i, fields) : NULL;
+        json_t *why =
+            csv_column_is_extra(csv->columns[i]) ? take_extra(csv, record, i, fields) : NULL;
 
         if (why != NULL) {
-            return fault_in(&csv->header.cells[i], why);
+            return fault_in(csv, i, why);
         }
     }
-    if (has_vague_names(csv)) {
+    if (csv_columns_have_vague_names(csv)) {
         move_name_to_comment(fields);
     }
     return NULL;

@@ -537,8 +537,6 @@ static void try_extra(
     struct reservation_attempt with = { .left_out = best->left_out & ~extra, .is_trial = true };
     struct http_answer unused = { 0 };
     const bool is_address = extra == RESERVATION_CSV_FOUND_ADDRESSES;
-    /* New reservations without the addresses that are meant for them would be a wrong result. */
-    const bool is_needed = is_address && best->is_sure && best->adds;
     const bool has_verdicts =
         best->refusals != NULL && json_object_get(best->refusals, "file") == NULL;
     const char *line = NULL;
@@ -546,6 +544,10 @@ static void try_extra(
 
     with.extras = best->extras;
     attempt(request, &unused, &with, NULL);
+
+    /* New reservations without the addresses that are meant for them would be a wrong result. */
+    const bool is_needed = is_address && (best->is_sure || with.is_sure) && best->adds;
+
     json_object_foreach(with.refusals, line, why)
     {
         if (!is_needed && has_verdicts && json_object_get(best->refusals, line) == NULL) {

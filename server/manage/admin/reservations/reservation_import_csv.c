@@ -11,6 +11,7 @@
 #include "server/manage/admin/reservations/reservation_import.h"
 #include "server/manage/admin/reservations/reservation_match.h"
 #include "server/manage/admin/reservations/reservation_merge.h"
+#include "storage/settings/reservation6_check.h"
 
 /* Reads the CSV file of an import into its rows, and compares them with the stored reservations. */
 
@@ -88,6 +89,32 @@ static int merge(
     return r != 0 || is_compared ? r : ERR_NOMEM;
 }
 
+/* Returns why @change must not be applied, as a JSON string; or NULL. A column like "iDRAC" may add
+ * an address, but replaces none. */
+static json_t *doubt_about(const struct comparer *c, const struct reservation_import_change *change)
+{
+    const struct reservation *was = &change->before.value;
+    const struct reservation *is = &change->after.value;
+    json_t *doubt = NULL;
+
+    if (!ip4_is_any(was->address) && !ip4_equal(was->address, is->address)) {
+        doubt = reservation_csv_doubt(&c->csv, "address");
+    }
+    if (doubt == NULL && was->n_addresses6 > 0 && !reservation6_gives_the_same(was, is)) {
+        doubt = reservation_csv_doubt(&c->csv, "address6");
+    }
+    return doubt;
+}
+
+static bool refuse_doubtful(const struct comparer *c, unsigned i, json_t *doubt_take)
+{
+    const bool is_good = reservation_import_refuse(c->in, i, json_string_value(doubt_take));
+
+    c->in->attempt->is_sure = true; /* if the column is right, new reservations need it */
+    json_decref(doubt_take);
+    return is_good;
+}
+
 /* Returns false when out of memory. */
 static bool compare_row(struct comparer *c, unsigned i, const struct match_entry *e, json_t *fields)
 {
@@ -114,6 +141,12 @@ static bool compare_row(struct comparer *c, unsigned i, const struct match_entry
 
     if (r != 0) {
         return r > 0 && reservation_import_refuse(in, i, reservation_import_error(in));
+    }
+
+    json_t *doubt = in->import->may_update ? doubt_about(c, &change) : NULL;
+
+    if (doubt != NULL) {
+        return refuse_doubtful(c, i, doubt);
     }
     if ((w->is_same || in->import->may_update) && !reservation_import_set(in, i, &change.after)) {
         return false;
@@ -216,15 +249,22 @@ static bool compare_all(
 
 /* --- the file --- */
 
-static bool refuse_file(struct reservation_reading *in, json_t *why_take)
+/* @rivals_take may be NULL. */
+static bool refuse_file(struct reservation_reading *in, json_t *why_take, json_t *rivals_take)
 {
-    if (why_take != NULL) {
-        http_problemf(
+    json_t *detail = why_take == NULL
+                         ? NULL
+                         : json_sprintf("%s; nothing is imported", json_string_value(why_take));
+
+    if (detail != NULL) {
+        http_problem(
             in->answer,
             MHD_HTTP_UNPROCESSABLE_CONTENT,
-            "%s; nothing is imported",
-            json_string_value(why_take));
+            json_string_value(detail),
+            json_pack("{s:O*}", "rivals", rivals_take));
     }
+    json_decref(detail);
+    json_decref(rivals_take);
     json_decref(why_take);
     return false;
 }
@@ -300,7 +340,9 @@ static bool check_memory(const struct reservation_reading *in, struct bytes text
 static bool read_table(struct reservation_reading *in, struct bytes text)
 {
     struct reservation_csv start;
-    json_t *fault = reservation_csv_begin(&start, text, in->attempt->left_out, in->notes);
+    const char *choices = http_argument(in->request, "columns");
+    json_t *fault = reservation_csv_begin_with(
+        &start, text, in->attempt->left_out, choices == NULL ? "" : choices, in->notes);
     const size_t n = fault != NULL ? 0 : count_rows(start);
 
     in->attempt->extras = start.extras;
@@ -310,7 +352,7 @@ static bool read_table(struct reservation_reading *in, struct bytes text)
             "the file has more than %d reservations; split it", RESERVATION_IMPORT_ROWS_MAX);
     }
     if (fault != NULL || n > RESERVATION_IMPORT_ROWS_MAX) {
-        return refuse_file(in, fault);
+        return refuse_file(in, fault, reservation_csv_rivals(&start));
     }
     if (!check_memory(in, text, n)) {
         return false;
@@ -384,7 +426,8 @@ bool reservation_import_read_csv(struct reservation_reading *in, const char *typ
                         : json_sprintf(
                               "the file is not text in UTF-8, UTF-16 or %s; in a spreadsheet, save "
                               "it as CSV, or name its charset",
-                              charset == NULL ? CHARSET_USUAL : charset));
+                              charset == NULL ? CHARSET_USUAL : charset),
+            NULL);
     }
     free(text);
     return is_read;

@@ -37,6 +37,10 @@ static int read_file(struct import_set *set, struct import_file *file)
                         : config_read_error(r, PLAN_LEASES_TEXT_MAX));
     }
     file->kind = recognise_file(file->text, r == 0 && reservation_csv_has_header(file->text));
+    /* A list whose rows begin with a MAC address and a comma is taken for dnsmasq's. */
+    if (r == 0 && file->kind->type == RECOGNISED_UNUSABLE && reservation_csv_is_list(file->text)) {
+        file->kind = recognise_file(file->text, true);
+    }
     return is_kea_leases(file)
                ? import_read_older_leases(file->name, &file->buffers[1], &file->older)
                : CTL_DONE;
