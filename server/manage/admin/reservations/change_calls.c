@@ -113,14 +113,6 @@ static bool waits_for_node(const struct admin_sources *sources, const struct res
     return exchanges_hold_waits(sources->exchanges, &view, &row.period);
 }
 
-static bool is_of_other_mac(const struct reservation *r, unsigned n, const struct lease *l)
-{
-    while (n > 0 && !bytes_equal(bytes_slice(r->other_macs[n - 1], 1, SIZE_MAX), l->hw_address)) {
-        n--;
-    }
-    return n > 0;
-}
-
 /* Names the running lease whose address @row takes, or returns NULL. The new host gets the address
  * if the old one answers no probe, and a host with a firewall never does. */
 static const char *note_of_handover(
@@ -134,8 +126,7 @@ static const char *note_of_handover(
     const struct lease *l = &v.lease;
     char address[PREFIX6_TEXT_MAX], key[64];
 
-    if (v.fault != RESERVATION_FITS || !v.takes_lease ||
-        is_of_other_mac(&row->value, row->value.n_other_macs, l)) {
+    if (v.fault != RESERVATION_FITS || !v.takes_lease) {
         return NULL;
     }
     return bulk_sentence(

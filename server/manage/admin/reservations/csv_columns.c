@@ -123,7 +123,7 @@ static const struct reservation_column *column_like(const struct csv_cell *headi
                                                               : NULL;
 }
 
-/* The same, unless the other letters say that its addresses are not the host's: "Старый IP". */
+/* The same, unless other letters say that the addresses are not the host's: "Старый IP". */
 static const struct reservation_column *column_of(const struct csv_cell *heading)
 {
     const struct reservation_column *c = column_like(heading);
