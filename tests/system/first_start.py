@@ -149,8 +149,25 @@ class Visitor:
         self.sign_in()
         return self
 
+    def accept_suggestions(self, files):
+        """Returns the settings that the page makes of @files."""
+        questions = self.step("review", files=files, partial=True)["questions"]
+        answers = {question["id"]: question["suggestion"] for question in questions if question.get("suggestion")}
+        return self.step("review", files=files, answers=answers, partial=True)["settings"]
+
     def serve(self):
         """Switches over, with the suggested settings, which it returns."""
         settings = self.step("review")["settings"]
         self.step("start", settings=settings, force=True)
         return settings
+
+
+def found_pair(namespace, first, second):
+    """Starts two empty nodes, and makes them a cluster without settings. Returns the visitor of the first."""
+    first.start()
+    second.start()
+    owner, other = Visitor(namespace, first.address).found(first.log_text), Visitor(namespace, second.address)
+    other.enter(last_link(second.log_text)[1])
+    other.step("join", token=json.loads(first.ctl("node", "invite", "--json"))["token"])
+    assert wait_for(lambda: [m["role"] for m in second.status().get("members", [])] == ["voter"] * 2, 60)
+    return owner

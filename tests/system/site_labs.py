@@ -16,7 +16,7 @@ import for_now
 import settling
 from alerts import raised
 from conftest import name_host
-from first_start import Visitor, last_link, uploads
+from first_start import found_pair, uploads
 from lab import DHCRELAY, LAN, LAN6, PATIENCE_S, wait_for
 from site_hosts import Segment
 from usual import ANSWERS, UsualLab
@@ -301,19 +301,10 @@ class Routers(Site):
 
     def set_up(self):
         """By the requests of the set-up page, with each suggestion accepted."""
-        first, second = self.nodes.values()
-        first.start()
-        second.start()
-        owner, other = Visitor(self.desk, first.address).found(first.log_text), Visitor(self.desk, second.address)
-        other.enter(last_link(second.log_text)[1])
-        other.step("join", token=json.loads(first.ctl("node", "invite", "--json"))["token"])
-        assert wait_for(lambda: [m["role"] for m in second.status().get("members", [])] == ["voter"] * 2, 60)
+        owner = found_pair(self.desk, *self.nodes.values())
         delay = "delay-threshold=10s " * ("backup" in self.features)
         files = uploads({"a.rsc": EXPORT.format(own=251, delay=""), "b.rsc": EXPORT.format(own=252, delay=delay)})
-        questions = owner.step("review", files=files, partial=True)["questions"]
-        answers = {question["id"]: question["suggestion"] for question in questions if question.get("suggestion")}
-        settings = owner.step("review", files=files, answers=answers, partial=True)["settings"]
-        owner.step("start", settings=settings, files=files, force=True)
+        owner.step("start", settings=owner.accept_suggestions(files), files=files, force=True)
         self.wait_until_serving()
 
     def power(self, node, is_on):

@@ -4,6 +4,7 @@ The clients ignore pings, so only the imported leases keep them apart.
 """
 import json
 import os
+import pathlib
 import re
 import shutil
 import signal
@@ -12,6 +13,7 @@ import time
 
 import pytest
 from conftest import LEASEHOLD, no_crash
+from first_start import found_pair, uploads
 from lab import DHCRELAY, LAN, PATIENCE_S, client_words, wait_for
 from old_servers import OldServer
 from usual import UsualLab
@@ -95,7 +97,20 @@ def set_up(lab, config, leases):
     lab.settle(events=False)
 
 
-@pytest.mark.parametrize("way", ["with the set-up", "step by step"])
+def begin_on_page(site, config, leases):
+    """By the requests of the page. Returns what uploads the last lease file in the place of @leases, and starts serving."""
+    def files(lease_file):
+        return uploads({os.path.basename(path): pathlib.Path(path).read_bytes() for path in (config, lease_file)})
+    owner = found_pair(site.router, *site.lab.nodes.values())
+    settings = owner.accept_suggestions(files(leases))
+
+    def switch_over(last):
+        assert owner.step("start", settings=settings, files=files(last))["whole"]
+        site.lab.wait_until_serving()
+    return switch_over
+
+
+@pytest.mark.parametrize("way", ["with the set-up", "on the set-up page", "step by step"])
 @pytest.mark.parametrize("kind", CONFIGS)
 def test_no_address_has_two_clients(kind, way):
     with UsualLab(LEASEHOLD, nodes=2) as lab:
@@ -109,6 +124,8 @@ def test_no_address_has_two_clients(kind, way):
             formerly = {client.address() for client in leave}
             if way == "with the set-up":
                 set_up(lab, old.config, early)
+            elif way == "on the set-up page":
+                switch_over = begin_on_page(site, old.config, early)
             else:
                 lab.start()
             for client in leave:
@@ -120,7 +137,10 @@ def test_no_address_has_two_clients(kind, way):
         changed = formerly & {client.address() for client in arrive}
         assert len(changed) >= 3
 
-        if way == "step by step":
+        if way == "on the set-up page":
+            switch_over(last)
+            changed = set()
+        elif way == "step by step":
             settings = os.path.join(lab.folder, "network.yaml")
             subprocess.run([LEASEHOLD, "import", kind, old.config, "--output", settings], capture_output=True, check=True)
             run(first, "settings", "apply", settings)
