@@ -301,8 +301,9 @@ static int succeed(struct store *s, struct window w, const struct lineage *linea
 
 /* ---- Restoring a backup */
 
-/* A backup may be restored beside the original, so its lineage names no other cluster or node. */
-static struct lineage lineage_of_restore(const struct store *s, uint64_t id)
+/* A backup may be restored beside the original, so its lineage names no other cluster or node.
+ * Several nodes restore without a @wall time, and must get the rows that older versions make. */
+static struct lineage lineage_of_restore(const struct store *s, uint64_t id, struct instant wall)
 {
     const struct instant now = s->meta.cluster_time;
     struct lineage l = { .n_recoveries = 1 };
@@ -312,6 +313,10 @@ static struct lineage lineage_of_restore(const struct store *s, uint64_t id)
         .since = now,
         .probes_until = instant_add_seconds(now, longest_lease_of_all(s->map)),
     };
+    if (wall.ms != 0) {
+        l.recoveries[0].window_from = wall_of(&s->wall, now);
+        l.recoveries[0].window_until = instant_max(wall, l.recoveries[0].window_from);
+    }
     return l;
 }
 
@@ -334,7 +339,7 @@ int recluster(
     }
 
     const struct instant saved = wall_of(&s->wall, s->meta.cluster_time);
-    const struct lineage lineage = lineage_of_restore(s, id);
+    const struct lineage lineage = lineage_of_restore(s, id, wall);
 
     r = state_begin(s);
     if (r == 0 && identity == RECLUSTER_NEW_IDENTITY) {

@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -288,6 +289,27 @@ static uint64_t series_of(const struct store *s)
     return store_last_event(s) / EVENT_SERIES;
 }
 
+TEST(the_gap_of_a_restore_lasts_from_the_backup_to_the_restore)
+{
+    struct store *to = new_store(dir, "to.db");
+    struct store_image head;
+    char wanted[64];
+
+    assert_int_equal(store_image_read(whole(), &head), 0);
+
+    const struct instant wall = instant_add_ms(head.shown_time, 5000);
+
+    assert_int_equal(recluster(to, whole(), RECLUSTER_SAME_IDENTITY, wall), 0);
+    (void)snprintf(
+        wanted, sizeof wanted, "%lld|%lld", (long long)head.shown_time.ms, (long long)wall.ms);
+    assert_string_equal(
+        sql_text(
+            file_in(dir, "to.db"),
+            "SELECT started_at_ms, ended_at_ms FROM history_gaps WHERE reason = 'recovered'"),
+        wanted);
+    (void)store_free(to);
+}
+
 TEST(no_event_number_of_a_replaced_cluster_is_used_again)
 {
     struct store *old = new_store(dir, "from.db");
@@ -366,6 +388,7 @@ int main(void)
         CASE(the_last_recoveries_are_remembered_and_so_are_nodes_that_never_returned),
         CASE(a_recovery_for_now_adds_the_members_but_not_those_that_an_earlier_one_has_left_out),
         CASE(a_second_recovery_names_the_last_data_directory_that_a_member_had),
+        CASE(the_gap_of_a_restore_lasts_from_the_backup_to_the_restore),
         CASE(no_event_number_of_a_replaced_cluster_is_used_again),
         CASE(the_gap_between_two_series_of_events_prunes_none),
         CASE(a_restored_backup_of_a_recovered_cluster_replaces_nothing),
