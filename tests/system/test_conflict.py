@@ -1,6 +1,7 @@
 """An address that somebody uses without a lease is offered to nobody, on no node."""
 import time
 
+from api_socket import get
 from conftest import equal_rows, network, no_crash, serving
 from lab import wait_for
 from rawclient import ACK, OFFER, RawClient
@@ -88,6 +89,11 @@ def test_with_icmp_a_host_is_found_by_echo_and_with_no_it_is_not(cluster):
         assert offer and (offer.yiaddr == address) == (how == "no")
         assert seconds < 0.5
         client.close()
+    node = cluster.nodes[1]
+    (pinged,), = node.sql("select address from leases where state = 'declined' and hw_address is null")
+    assert all(machine["hw_address"] for machine in get(node, "/v1/machines")["machines"])
+    node.ctl("lease", "release", pinged)
+    assert all(machine["hw_address"] for machine in get(node, "/v1/machines")["machines"])
     no_crash(cluster)
 
 

@@ -133,6 +133,18 @@ def test_the_list_is_sorted_and_paged(lab, given):
     assert ids(ask(lab, "machines"))[::7] == [DESK.format(10), RESERVED]
 
 
+def test_russian_names_are_sorted_in_any_case(lab, given):
+    names = ["архив", "Ёлка", "Жук", "Менеджер", "МФУ", "ноутбук", "Склад"]
+    cards = [f"02:00:00:00:5a:0{len(names) - i}" for i in range(len(names))]
+    for card, name in zip(cards, names):
+        lab.nodes[1].ctl("reservation", "add", f"192.168.77.4{card[-1]}", "--hw-address", card, "--comment", name)
+    try:
+        assert [m["title"] for m in ask(lab, "machines?sort=title")["machines"] if m["id"] in cards] == names
+    finally:
+        for card in cards:
+            lab.nodes[1].ctl("reservation", "remove", f"192.168.77.4{card[-1]}")
+
+
 def test_every_kind_of_block_shows_on_the_machines_that_it_hits(lab, given):
     stranger = "02:00:00:00:77:77"
     for block, hit in (("hw-prefix/00:22:72", {PRINTER, BOX}), (f"client-id/01{PHONE.replace(':', '')}", {PHONE}),

@@ -49,6 +49,18 @@ static struct found find(const struct findings *f, uint32_t number, struct insta
     return (struct found){ .node = 0 };
 }
 
+TEST(a_request_that_two_relays_pass_on_counts_once)
+{
+    CLEANUP(findings_freep) struct findings *f = made();
+    struct finding one = refusal(7);
+
+    for (unsigned i = 0; i < 6; i++) {
+        one.relay = ip4_of(1 + i % 2);
+        findings_note(f, &one, (struct instant){ 1000 + i / 2 * 4000 + i % 2 });
+    }
+    assert_int_equal(find(f, 7, (struct instant){ 9001 }).finding.count, 3);
+}
+
 TEST(what_is_found_again_and_again_is_one_finding_that_says_how_often)
 {
     CLEANUP(findings_freep) struct findings *f = made();
@@ -217,6 +229,7 @@ TEST(what_another_node_tells_of_a_time_that_cannot_be_is_not_taken)
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_request_that_two_relays_pass_on_counts_once),
         cmocka_unit_test(what_is_found_again_and_again_is_one_finding_that_says_how_often),
         cmocka_unit_test(after_an_hour_without_it_begins_anew_and_after_a_day_it_is_forgotten),
         cmocka_unit_test(a_server_or_a_conflict_counts_only_while_it_is_found),

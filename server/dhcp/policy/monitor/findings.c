@@ -136,6 +136,18 @@ static void put(struct findings *f, unsigned i, uint32_t node, const struct find
     f->heads[i].kind = (uint16_t)(one->kind < UINT16_MAX ? one->kind : UINT16_MAX);
 }
 
+/* Returns whether @one is about the request of slot @i, which has now come by another relay. */
+static bool is_copy(
+    const struct findings *f, unsigned i, const struct finding *one, struct instant now)
+{
+    enum { COPY_MS = 500 };
+
+    const struct finding *last = &f->bodies[i].finding;
+
+    return one->kind == FINDING_REFUSED && now.ms - f->heads[i].at.ms < COPY_MS &&
+           (!ip4_equal(one->relay, last->relay) || !bytes_equal(one->relay6, last->relay6));
+}
+
 void findings_note(struct findings *f, const struct finding *one, struct instant now)
 {
     uint64_t hash = hash_of(f, 0, one);
@@ -143,6 +155,7 @@ void findings_note(struct findings *f, const struct finding *one, struct instant
     bool is_known = f->heads[i].hash == hash && counts(&f->heads[i], now) &&
                     now.ms - f->heads[i].at.ms < FINDINGS_EPISODE_MS;
     uint32_t count = is_known ? f->bodies[i].finding.count : 0;
+    const bool is_new = !is_known || !is_copy(f, i, one, now);
 
     put(f, i, 0, one);
     f->heads[i].hash = hash;
@@ -151,7 +164,7 @@ void findings_note(struct findings *f, const struct finding *one, struct instant
     f->heads[i].is_in_turn = is_known && f->heads[i].is_in_turn;
     f->heads[i].is_unsent = is_of_client(one->kind) && (!is_known || f->heads[i].is_unsent);
     f->bodies[i].since = is_known ? f->bodies[i].since : now;
-    f->bodies[i].finding.count = count + (count < UINT32_MAX);
+    f->bodies[i].finding.count = count + (is_new && count < UINT32_MAX);
 }
 
 void findings_gossip_received(

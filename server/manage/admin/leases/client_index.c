@@ -58,11 +58,25 @@ uint32_t *client_index_group_refs(struct client_index *c)
                                  : memset(c->group_refs, 0, c->groups.n * sizeof *c->group_refs);
 }
 
+/* Returns whether @l only notes a host that has answered a ping. Its key is made of the address
+ * (probe_holder()), and belongs to no client. */
+static bool is_of_pinged_host(const struct lease *l)
+{
+    const uint32_t a = l->address.value;
+    const uint8_t key[] = {
+        0, (uint8_t)(a >> 24), (uint8_t)(a >> 16), (uint8_t)(a >> 8), (uint8_t)a
+    };
+
+    return l->state != LEASE_BOUND && l->hw_address.n == 0 &&
+           bytes_equal(l->client_key, bytes_of(key, sizeof key));
+}
+
 static void look_up(struct client_index *c, const struct lease_cache *cache, uint32_t slot)
 {
     struct lease l;
 
-    if (lease_cache_at(cache, slot, &l) && l.hw_address.n + l.client_key.n > 0) {
+    if (lease_cache_at(cache, slot, &l) && l.hw_address.n + l.client_key.n > 0 &&
+        !is_of_pinged_host(&l)) {
         struct bytes duid = slot < c->n_rows4 ? client_id_duid(l.client_key) : l.client_key;
         struct client_index_row *row = &c->rows[slot];
 

@@ -67,3 +67,25 @@ bool search_words_are_in(const struct search_words *words, struct bytes text)
     }
     return true;
 }
+
+/* Returns the first letter of *@text, which is not empty, and removes it. */
+static wchar_t take_letter(struct bytes *text)
+{
+    const size_t length = utf8_length(text->at, text->n);
+    const wchar_t letter = length == 0 ? 0xfffd : fold(utf8_code(text->at, length));
+
+    *text = bytes_slice(*text, length == 0 ? 1 : length, SIZE_MAX);
+    return letter;
+}
+
+int search_words_compare(struct bytes one, struct bytes other)
+{
+    while (one.n > 0 && other.n > 0) {
+        const wchar_t a = take_letter(&one), b = take_letter(&other);
+
+        if (a != b) {
+            return a < b ? -1 : 1;
+        }
+    }
+    return (one.n > other.n) - (one.n < other.n);
+}

@@ -16,4 +16,7 @@ void search_words_init(const char *typed, struct search_words *ret_words);
 /* Returns true if there are words, and each occurs in @text, in any order and letter case. */
 bool search_words_are_in(const struct search_words *words, struct bytes text);
 
+/* Orders two texts by their letters in any case. Returns less than 0, 0, or more. */
+int search_words_compare(struct bytes one, struct bytes other);
+
 #endif

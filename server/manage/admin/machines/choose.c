@@ -1,6 +1,7 @@
 #include <stdlib.h>
 
 #include "base/own.h"
+#include "server/manage/admin/leases/search_words.h"
 #include "server/manage/admin/machines/scan.h"
 
 /* Filters, counts and sorts the machines, and keeps those of the requested page, in a single
@@ -43,11 +44,17 @@ struct choice {
     uint32_t n_alike[KINDS]; /* counts by combination of flags */
 };
 
+/* Most names are ASCII, and need no decoding. */
 static int compare_texts(struct bytes one, struct bytes other)
 {
     size_t n = one.n < other.n ? one.n : other.n;
 
     for (size_t i = 0; i < n && one.at != other.at; i++) {
+        if ((one.at[i] | other.at[i]) >= 0x80) {
+            return search_words_compare(
+                bytes_slice(one, i, SIZE_MAX), bytes_slice(other, i, SIZE_MAX));
+        }
+
         int order = one.at[i] == other.at[i] ? 0
                                              : (uint8_t)ascii_lower((char)one.at[i]) -
                                                    (uint8_t)ascii_lower((char)other.at[i]);

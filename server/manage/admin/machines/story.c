@@ -237,10 +237,11 @@ static void add_acts(struct story *s, const char *kind, const json_t *list, cons
  * left to another one. */
 static bool is_routine(const char *reason)
 {
-    static const char *const reasons[] = { "BOUND",       "RENEWED",          "RELEASED",
-                                           "NOT_MY_TURN", "BELOW_THRESHOLD",  "PEER_CHOSEN",
-                                           "COPY",        "SERVED_MEANWHILE", "REGISTERED",
-                                           "UNREGISTERED" };
+    static const char *const reasons[] = { "BOUND",         "RENEWED",          "RELEASED",
+                                           "NOT_MY_TURN",   "BELOW_THRESHOLD",  "PEER_CHOSEN",
+                                           "COPY",          "SERVED_MEANWHILE", "REGISTERED",
+                                           "UNREGISTERED",  "REPEATED",         "LENT",
+                                           "GIVEN_IN_HOLD", "RENEWED_IN_HOLD" };
 
     for (size_t i = 0; i < ARRAY_LENGTH(reasons); i++) {
         if (strcmp(reason, reasons[i]) == 0) {
@@ -248,6 +249,13 @@ static bool is_routine(const char *reason)
         }
     }
     return false;
+}
+
+/* Returns whether @row says no more than the message @before it, as a second relay's copy does. */
+static bool repeats(const json_t *row, const json_t *before)
+{
+    return strcmp(member_text(row, "reason"), member_text(before, "reason")) == 0 &&
+           strcmp(member_text(row, "address"), member_text(before, "address")) == 0;
 }
 
 /* Adds the traced DHCP messages, except routine ones and those that the last refusal covers. */
@@ -259,7 +267,8 @@ static void add_messages(struct story *s, const json_t *trace, const json_t *ref
         const json_t *row = json_array_get(messages, i - 1);
         const char *reason = member_text(row, "reason");
 
-        if (!is_routine(reason) && strcmp(reason, member_text(refused, "reason")) != 0) {
+        if (!is_routine(reason) && strcmp(reason, member_text(refused, "reason")) != 0 &&
+            !repeats(row, json_array_get(messages, i))) {
             json_t *entry = add(s, "message", member_text(row, "at"), row);
 
             (void)json_object_set(entry, "node", json_object_get(trace, "node"));
