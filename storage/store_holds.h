@@ -62,9 +62,14 @@ struct former_wait {
     struct instant first_end;
 };
 
-/* Looks at no more than *@n_rows rows of @network, and lowers that number. */
+/* Looks at no more than *@n_rows rows of @network, and lowers that number. With @only_short, it
+ * skips the pools that have enough free addresses. */
 struct former_wait store_former_wait(
-    const struct store *s, const struct network *network, struct instant now, unsigned *n_rows);
+    const struct store *s,
+    const struct network *network,
+    bool only_short,
+    struct instant now,
+    unsigned *n_rows);
 
 enum { HOLD_UNVOUCHED_MS = 1 }; /* `vouched` in a TendHolds that is not the leader's */
 

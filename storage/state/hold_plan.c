@@ -441,7 +441,11 @@ static bool runs_short(struct hold_pool_use use)
 }
 
 struct former_wait store_former_wait(
-    const struct store *s, const struct network *network, struct instant now, unsigned *n_rows)
+    const struct store *s,
+    const struct network *network,
+    bool only_short,
+    struct instant now,
+    unsigned *n_rows)
 {
     struct former_wait wait = { .first_end = INSTANT_NEVER };
     struct hold_pool p;
@@ -451,7 +455,7 @@ struct former_wait store_former_wait(
         const struct stocks stocks = list_stocks(s, &p, now);
         struct ip from = p.first;
 
-        if (!runs_short(use_of(s, network, &p, &stocks))) {
+        if (only_short && !runs_short(use_of(s, network, &p, &stocks))) {
             continue;
         }
         for (; *n_rows > 0 && hold_pool_next_row(s, &p, &from, &row); --*n_rows) {

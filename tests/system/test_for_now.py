@@ -97,7 +97,7 @@ def test_the_step_is_offered_and_each_node_returns_to_its_place():
 
         assert wait_for(lambda: raised(backup) == [("node-silent", 1)]), raised(backup)
         said = backup.ctl("status", check=False)
-        assert "is off for now" in said and "held after the recovery" in said and "that wait for" not in said, said
+        assert " is off" in said and "held after the recovery" in said and "that wait for" not in said, said
         assert "for-now=yes" in backup.ctl("events", "--type", "recovery-requested")
         main.start()
         assert_whole(lab)

@@ -80,6 +80,9 @@ def go_on_without_it(owner, survivor):
     owner.misses("If a server is left alone", "works alone")
     owner.go("home")
     owner.sees("gw-b has taken over", "gw-a is off")
+    owner.sees("gw-b has not yet heard a client connect in lan.", "free later, the first by")
+    owner.misses("not seen yet")
+    assert violations(owner) == []
     assert not owner.named("gw-a is off", "button") and not owner.named("Replace gw-a", "button")
     owner.looks_right("for-now-home")
 

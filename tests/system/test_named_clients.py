@@ -3,6 +3,7 @@ import contextlib
 import json
 import pathlib
 import re
+import time
 
 from first_start import VRRP_EXPORT
 from joining import START
@@ -143,6 +144,24 @@ def read_the_history(owner):
     owner.sees("for Аппарат 12: comment from", "removed the reservation of 192.168.30.11 for Аппарат 11.")
 
 
+def serve_a_new_camera(owner, first, cable, lab):
+    """Its network has no pool. Two routers pass on each of its two requests."""
+    to_mac = bytes.fromhex(lab.mac(first.namespace, "eth0").replace(":", ""))
+    with contextlib.closing(RawClient(lab, cable, mac=bytes([2, 0, 0, 0, 0x40, 0x77]))) as camera:
+        for _ in range(2):
+            for own in 251, 252:
+                camera.send(DISCOVER, giaddr=f"192.168.40.{own}", source=f"192.168.1.{own}", ports=(67, 67),
+                            to="192.168.1.2", to_mac=to_mac)
+            time.sleep(1)
+    owner.go("home")
+    owner.go("machines?show=none")
+    owner.sees("cameras serves only static clients", "asked 2 times")
+    owner.looks_right("static-only")
+    owner.click("Reserve an address")
+    owner.click("Reserve")
+    owner.until(lambda: re.search(r"192\.168\.40\.\d+ is reserved", owner.text()))
+
+
 def test_the_pages_speak_of_his_devices():
     with Office() as office:
         first, second = site(office)
@@ -159,3 +178,4 @@ def test_the_pages_speak_of_his_devices():
             owner.go("machines?show=none")
             owner.sees("Уволен", "Unblock")
             assert owner.text_of("#nav a[href='#machines']") == "Clients"
+            serve_a_new_camera(owner, first, cable, office.lab)

@@ -115,17 +115,17 @@ def test_the_keyboard_walks_the_map_and_names_stay_text(lab, browser):
     browser.looks_right("networks")
     browser.press("lan")
     browser.sees("192.168.77.254", "192.168.77.53", "lab.example", "8 h", "192.168.77.11")
-    browser.tab_to("192.168.77.100, In use, laptop")
+    browser.tab_to("192.168.77.100, Leased, laptop")
     assert len(browser.driver.find_elements(By.CSS_SELECTOR, "[role=grid] [tabindex='0']")) == 1
     for key, words in ((Keys.RIGHT, "192.168.77.101, Leased, not seen recently"), (Keys.HOME, "192.168.77.96, Not given out"),
                        (Keys.END, "192.168.77.111, Free"), (Keys.DOWN, "192.168.77.127, Free"),
-                       (Keys.HOME + Keys.RIGHT * 5, f"192.168.77.117, In use, {MARKUP}")):
+                       (Keys.HOME + Keys.RIGHT * 5, f"192.168.77.117, Leased, {MARKUP}")):
         browser.keys(key)
         assert browser.focus().startswith(words)
     browser.keys(Keys.ENTER)
     assert browser.driver.current_url.endswith("#address/192.168.77.117")
     give(lab.nodes[1], [lease("192.168.77.199")])
-    browser.sees("93 of 99", "6 of 99 used, 93 free")  # the page is drawn anew, and the focus stays
+    browser.sees("93 of 99", "6 of 99 taken, 93 free")  # the page is drawn anew, and the focus stays
     browser.looks_right("network")
     browser.keys(Keys.TAB)
     assert browser.focus() == MARKUP
@@ -147,16 +147,16 @@ def test_an_address_is_reserved_from_the_map(lab, browser):
 def test_a_large_network_leads_by_blocks_to_an_address(browser):
     browser.go("networks/city")
     browser.looks_right("network-of-blocks")
-    for words in ("11.20.*.*, 2 in use, 65,534 free", "11.20.0.*, 0 in use, 256 free"):
+    for words in ("11.20.*.*, 2 taken, 65,534 free", "11.20.0.*, 0 taken, 256 free"):
         browser.press(words)
     browser.press("11.20.*.*")  # back up
-    browser.tab_to("11.20.0.*, 0 in use, 256 free")
+    browser.tab_to("11.20.0.*, 0 taken, 256 free")
     browser.keys(Keys.RIGHT * 7, Keys.ENTER)
     browser.tab_to("11.20.7.0, Free")
     browser.keys(Keys.RIGHT * 9)
     browser.sees("02:01:0b:14:07:09")
     browser.go("networks/campus")
-    browser.press("172.16.5.*, 200 in use, 56 free")
+    browser.press("172.16.5.*, 200 taken, 56 free")
     browser.sees("02:01:ac:10:05:00")
     assert not browser.complaints()
 
@@ -164,11 +164,11 @@ def test_a_large_network_leads_by_blocks_to_an_address(browser):
 def test_a_network_says_when_it_will_be_full(browser):
     """Forty machines more each day for five days leave room for about eight days."""
     browser.go("networks/office")
-    browser.sees("200 of 522 in use", "10.10.1.*", "200 in use", "Only for phones")
-    browser.sees("0 to 200 used")
+    browser.sees("200 of 522 taken", "10.10.1.*", "200 taken", "Only for phones")
+    browser.sees("0 to 200 taken")
     assert 7 <= int(re.search(r"At this pace it will be full in about (\d+) days", browser.text())[1]) <= 9
     browser.looks_right("network-of-four")
-    for label, choice, words in (("Use over the last", "Last y", "12 months ago"), ("Range", "From 10.10.3", "0 of 10 in use")):
+    for label, choice, words in (("Use over the last", "Last y", "12 months ago"), ("Range", "From 10.10.3", "0 of 10 taken")):
         browser.choose(label, choice)
         browser.sees(words)
         browser.misses("At this pace", "Reading the history")
@@ -214,7 +214,7 @@ def test_a_vlan_is_added_by_the_form_and_its_first_client_is_served(lab, browser
     assert node.log_text().count("event=started") == 1
     browser.go("networks")
     browser.press("vlan40")
-    browser.tab_to(f"{ack.yiaddr}, In use, first-one")
+    browser.tab_to(f"{ack.yiaddr}, Leased, first-one")
     assert not browser.complaints()
 
 

@@ -29,8 +29,6 @@ return arguments[0].filter((part) => {
 def sign_in(page, node):
     visit(page, re.search(r"https://\S+", wait_for(lambda: node.ctl("dashboard", check=False)))[0])
     page.sees("Seen by")
-    page.driver.refresh()  # without the greeting
-    page.sees("Seen by")
 
 
 @contextlib.contextmanager

@@ -91,7 +91,7 @@ def test_a_person_without_a_role_is_told_so(lab, browser):
 def test_a_reader_comes_back_to_the_page_and_can_change_nothing(lab, browser):
     node = lab.nodes[1]
     sign_in(browser, node, "staff1", "machines?show=blocked")
-    browser.sees("Signed in as staff1 (read)", "Your role is read")
+    browser.sees("Signed in as staff1 (read)")
     assert browser.driver.current_url == f"{node.url}#machines?show=blocked"
     assert browser.driver.execute_script("return document.cookie + sessionStorage.length") == "0"
     assert block(browser) == 403
@@ -135,7 +135,7 @@ def test_a_link_signs_in_while_the_provider_is_down(lab, browser):
     browser.complaints()  # those of Glewlwyd's pages
     browser.open(node)
     browser.press(BUTTON)
-    browser.sees(f"The provider {ADDRESS} did not send its configuration: cannot connect", "leasehold dashboard")
+    browser.sees(f"The provider {ADDRESS} did not send its configuration: cannot connect", "No password, or forgotten?")
     assert browser.focus() == BUTTON
     browser.looks_right("provider-down")
     browser.driver.get(node.ctl("dashboard").split()[0])

@@ -108,7 +108,6 @@ def connect_clients(lab, cables, *networks):
 def sign_in(page, node):
     visit(page, re.search(r"https://\S+", wait_for(lambda: node.ctl("dashboard", check=False)))[0])
     page.sees("Sign out")
-    page.driver.refresh()  # without the greeting
     page.sees(f"Seen by {NAMES[node.number]}")
 
 
@@ -136,6 +135,11 @@ def first_minute(page):
     page.until(lambda: len(page.driver.find_elements("css selector", ".problems > li")) == 1)
     has_rows(page, "gw-a main .*", "gw-b backup .*", "guests no relay yet .*")
     is_calm_and_plain(page)
+    page.click("Show the relay command")
+    page.sees('/ip dhcp-relay add name="phones" interface=INTERFACE local-address=ADDRESS dhcp-server=192.168.77.1,192.168.77.2')
+    page.looks_right("relay-command")
+    assert violations(page) == []
+    page.go("home")
     page.click("Add a receiver")
     page.type("Topic URL", "http://127.0.0.1:8080/dhcp")
     page.click("Test and save")
@@ -211,6 +215,11 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             page.sees("To edit meanwhile, confirm that\ngw-a is off", "More become free when gw-a is back.")
             has_rows(page, "gw-a main Unreachable", "phones .* gw-b: answers .*")
             assert page.driver.execute_script(READY) == []
+            is_calm_and_plain(page)
+            page.misses("is silent")
+            with contextlib.closing(RawClient(lab, cables["phones"])) as late:
+                assert late.obtain()
+            has_rows(page, "phones relays 10.20.0.251 is silent 10.20.0.252 gw-a.*", "cameras relays 10.30.0.251 10.30.0.252 .*")
             is_calm_and_plain(page)
             page.looks_right("taken-over")
             assert not page.complaints()

@@ -69,7 +69,7 @@ def test_three_empty_nodes_become_two_servers_and_a_witness(office):
         person.sees("Signed in as", "All is well")
         person.go("activity")
         person.sees("set-up by user admin applied version 1 of the settings", "user admin imported 1 lease")
-        assert "root" not in person.text_of("#content")
+        assert not any(word in person.text_of("#content") for word in ("root", "paused", "resumed"))
         assert (address_of(office, 1), address_of(office, 10)) == ("192.168.1.10", "192.168.1.120")
         print(f"{len(person.actions)} clicks and fields: {', '.join(person.actions)}")
         assert len(person.actions) <= ACTIONS_MAX

@@ -194,7 +194,7 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
         shown = ssl.PEM_cert_to_DER_cert(ssl.get_server_certificate(("192.168.1.2", PORT)))
         assert terminal.shows(r"(\w\w:){31}\w\w") == hashlib.sha256(shown).digest().hex(":").upper()
         visit(browser, url)
-        browser.sees("Seen by node 1", "Signed in as root at 192.168.1.77", "Your role is admin")
+        browser.sees("Seen by node 1", "Signed in as root at 192.168.1.77 (admin)")
         assert browser.driver.current_url == "https://192.168.1.2:8443/#home"
         assert terminal.shows(r"Signed in from 192\.168\.1\.77 \(Chrome on Linux\)") and terminal.ends() == 0
     assert browser.driver.execute_script("return document.cookie + sessionStorage.length + localStorage.length") == "00"
@@ -203,10 +203,11 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
     browser.driver.switch_to.new_window("tab")
     visit(browser, "https://192.168.1.2:8443/#cluster")
     browser.press("Sign out")
+    browser.click("No password, or forgotten?")
     browser.sees("leasehold dashboard")
     browser.driver.close()
     browser.driver.switch_to.window(browser.driver.window_handles[0])
-    browser.sees("leasehold dashboard")
+    browser.sees("No password, or forgotten?")
 
     visit(browser, url)
     browser.sees("This link was used already")
@@ -214,11 +215,11 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
     browser.sees("does not know the token")
     browser.looks_right("enter")
     browser.type("Password", office.first.sh("leasehold token add desk --role operate"))  # with its Enter
-    browser.sees("Signed in as token desk", "Your role is operate")
+    browser.sees("Signed in as token desk (operate)")
 
     typed = Page("guides/ACCESS.md").block("leasehold dashboard").strip()
     browser.driver.get(office.first.sh(f"{typed} --role read").split()[0])  # into the tab that is open
-    browser.sees("Signed in as root", "Your role is read")
+    browser.sees("Signed in as root", "(read)")
     assert not browser.complaints()
 
 

@@ -154,6 +154,6 @@ def test_the_outage_and_the_recovery(lab, page):
     assert wait_for(lab.nodes[2].is_ready, 60)
     assert wait_for(lambda: "coming back" in node.ctl("node", "rejoin", "3", check=False))
     page.enter(node, "admin", "cluster")
-    page.sees("2 of 3 nodes answer", "garage is off for now", "Connect garage")
+    page.sees("2 of 3 nodes answer", "garage is off\n", "Connect garage")
     page.misses("All nodes answer", "third host")
     page.looks_right("rejoined")

@@ -179,7 +179,7 @@ def restore(owner, first, second, backup):
         owner.click("Open the dashboard")
         owner.log_in(NEW_PASSWORD)
         owner.sees("Sign out")
-        owner.sees("was restored. Changes after that time are missing.")
+        owner.sees("A backup was restored. Its last change is from")
         assert "Enlarge the pools" not in owner.text()
         owner.turn_to("cluster")
         owner.click("Add a server")

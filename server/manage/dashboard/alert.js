@@ -2,6 +2,7 @@
 
 import { mayChange } from "./ask.js";
 import { to } from "./dom.js";
+import { lacksRelay } from "./relay_command.js";
 import { isSingle, state } from "./state.js";
 
 /**
@@ -9,6 +10,7 @@ import { isSingle, state } from "./state.js";
  * @property {string} network
  * @property {string} subject
  * @property {string} [place]
+ * @property {string} [kind]
  */
 
 /**
@@ -45,4 +47,9 @@ const PLACES = {
  * @param {Alert} alert
  * @returns {string[] | null}
  */
-export const placeOf = (alert) => (alert.place ? PLACES[alert.place](alert) : null);
+export function placeOf(alert) {
+  if (alert.kind === "no-link" && lacksRelay(alert.network)) {
+    return ["Show the relay command", to("networks", alert.network)];
+  }
+  return alert.place ? PLACES[alert.place](alert) : null;
+}

@@ -8,7 +8,7 @@ import { state } from "./state.js";
 import { count } from "./words.js";
 
 export const STATES = { stranger: "Taken by a rogue server", blocked: "Blocked", held: "Quarantined", own: "Router, server or node", fixed: "Static",
-  used: "In use", quiet: "Leased, not seen recently", closed: "Free later", free: "Free", out: "Not given out" };
+  used: "Leased", quiet: "Leased, not seen recently", closed: "Free later", free: "Free", out: "Not given out" };
 /** @type {Record<string, string>} */
 export const LETTERS = { ...Object.fromEntries(Object.keys(STATES).map((state, i) => ["tbqosumcf."[i], state])), p: "free" }; // a spare address
 

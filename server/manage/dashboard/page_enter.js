@@ -1,6 +1,6 @@
 // Signs in by a password, a token, or a link of the command line.
 
-import { button, draw, h, nodeLink } from "./dom.js";
+import { at, button, draw, h, nodeLink } from "./dom.js";
 import { access, ask, Refused, Unable } from "./ask.js";
 import { busyWith } from "./busy.js";
 import { nodeName } from "./nodes.js";
@@ -19,9 +19,9 @@ const refuse = (error) => draw(refusal, error instanceof Refused || error instan
 
 async function signIn(body, path = "/v1/session") {
   try {
-    const { name, role } = await busyWith(ask(path, { method: "POST", body }));
+    await busyWith(ask(path, { method: "POST", body }));
     draw(refusal);
-    tell(`You are signed in as ${name}. Your role is ${role}.`);
+    draw(at("told"));
     return true;
   } catch (error) {
     refuse(error);
@@ -61,9 +61,9 @@ export function render() {
   return { title: "Sign in", content: h("section", { class: "door" },
     h("span", { class: "mark large", "aria-hidden": "true" }, Array.from({ length: 6 }, () => h("i"))),
     h("h1", {}, "Sign in"), recoveryNote(), refusal, providerDoor(refuse), signInForm(signIn),
-    h("h2", { class: "label" }, "No password, or forgotten?"),
-    h("p", {}, `Enter a token in its place. Or run this on the node ${location.hostname}, for a link that signs you in:`),
-    h("pre", {}, h("code", {}, "leasehold dashboard")),
-    h("p", {}, "Without a shell, restart the node's container with this variable, and open the link from its log. If the variable is set already, raise its number:"),
-    h("pre", {}, h("code", {}, "LEASEHOLD_FORGOT_PASSWORD=1"))) };
+    h("details", {}, h("summary", {}, "No password, or forgotten?"), h("div", { class: "stack" },
+      h("p", {}, `Enter a token in its place. Or run this on the node ${location.hostname}, for a link that signs you in:`),
+      h("pre", {}, h("code", {}, "leasehold dashboard")),
+      h("p", {}, "Without a shell, restart the node's container with this variable, and open the link from its log. If the variable is set already, raise its number:"),
+      h("pre", {}, h("code", {}, "LEASEHOLD_FORGOT_PASSWORD=1"))))) };
 }

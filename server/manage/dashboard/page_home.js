@@ -34,7 +34,7 @@ export function problems({ alerts, refused, verdict, undone_settings: loss }, wa
 }
 
 export const every = 10000;
-export const watch = (status) => [state.isGone, alertFacts(status.alerts), problems(status).map((p) => [p.title, p.words]),
+export const watch = (status) => [state.isGone, isRestarting(), alertFacts(status.alerts), problems(status).map((p) => [p.title, p.words]),
   verdictFacts(status), status.events?.[0], status.n_waiting, status.receivers.length, status.edited_settings, status.edited_settings_outdated,
   lacksPassphrase(status)];
 

@@ -9,7 +9,7 @@ import { nodeName, nodeTitle } from "./nodes.js";
 import { chips } from "./page_machines.js";
 import { ownOptionsOf } from "./reservation_form.js";
 import { leasedOf } from "./static.js";
-import { blockedBy, code, reasonOf } from "./waiting.js";
+import { blockedBy, code, reasonOf, reserveAct } from "./waiting.js";
 import { verbatim } from "./verbatim.js";
 import { ago, clock, day, exact, plural, prose, sentence } from "./words.js";
 
@@ -29,8 +29,8 @@ function truth(m) {
   if (!r || (r.reason === "RESERVED_NOT_FREE" && m.waits.length > 0)) return null;
   if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.",
     h("p", {}, "Unless you have unblocked it since, a class in ", link("the settings", to("settings", { part: "classes" })), " blocks it, and it still gets no address."));
-  const { title, words, cure } = reasonOf(r);
-  return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, cure && h("p", { class: "row" }, cure));
+  const { title, words, cure } = reasonOf(r), step = cure || reserveAct(r);
+  return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, step && h("p", { class: "row" }, step));
 }
 
 const waits = (m) => m.waits.map((w) => verdict("", `It does not have its reserved address ${w.address}.`,

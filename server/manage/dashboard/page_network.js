@@ -9,6 +9,7 @@ import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from 
 import { ipv6Of, loadIpv6 } from "./network6.js";
 import { nodeTitle } from "./nodes.js";
 import { askList, strip } from "./page_networks.js";
+import { lacksRelay, relayCard } from "./relay_command.js";
 import { go, keep, state } from "./state.js";
 import { useOf } from "./use.js";
 import { verbatim } from "./verbatim.js";
@@ -27,7 +28,7 @@ addEventListener("hashchange", () => { walked = null; });
 
 export const every = 10000;
 export const watch = (status) => [status.settings_version, status.pools?.filter((p) => p.network === opened).map((p) => p.free), poolsOfSix().map((p) => p.used),
-  status.named_prefixes, sparesAlone(opened)];
+  status.named_prefixes, sparesAlone(opened), lacksRelay(opened)];
 
 // Finds a network without IPv4, which has no map, in the list.
 export async function load({ rest: [name = "-"], query: { from, family, offset } }) {
@@ -57,7 +58,7 @@ function about(cell, { first, last, size }) {
   const words = edge || wordsOf(cell), name = cell.state !== "held" && cell.name, machine = to("machine", cell.address);
   return [h("p", { class: "address" }, cell.address),
     h("p", { class: "row" }, h("i", { class: `swatch is-${cell.state}` }),
-      h("span", {}, cell.state === "quiet" ? "Leased" : STATES[cell.state], name && cell.renewed_at && [", seen ", ago(cell.renewed_at)])),
+      h("span", {}, STATES[cell.state === "quiet" ? "used" : cell.state], name && cell.renewed_at && [", seen ", ago(cell.renewed_at)])),
     name && [h("h3", {}, link(verbatim(name), machine)), h("p", { class: "quiet" }, [cell.vendor, cell.hw_address].filter((text) => text && text !== name).join(", "))],
     words && h("p", { class: cell.state === "stranger" ? "alarm" : "quiet" }, words), cell.comment && cell.comment !== name && h("p", {}, h("q", {}, cell.comment)),
     cell.what === "record" && h("p", {}, link("Show the record", to("names", { show: "records", search: cell.address }))),
@@ -83,7 +84,7 @@ function addressesOf(map, isChosen) {
   });
   return [all.length > 256 && h("nav", { class: "blocks", "aria-label": "Parts of the network" }, all.map(({ address }, i) => i % 256 === 0
     && h("a", { href: `#address/${address}`, "aria-current": i / 256 === block ? "true" : null }, picture(part(i / 256), { columns: 16 }),
-      h("span", {}, blockName(address, 256)), h("small", {}, `${map.cells.slice(i, i + 256).replace(/[.fop]/g, "").length} in use`)))),
+      h("span", {}, blockName(address, 256)), h("small", {}, `${map.cells.slice(i, i + 256).replace(/[.fop]/g, "").length} taken`)))),
   mapOf(cells, { at: map.at, chosen: isChosen && map.at, label: `Addresses of ${map.network}`, tell: (cell) => about(cell, subnet),
     choose: (cell) => keep(to("address", cell.address)) }, (squares) => legend(cells, squares))];
 }
@@ -91,7 +92,7 @@ function addressesOf(map, isChosen) {
 const levelHash = (map, from, size) => (size < 256 ? to("address", from) : to("networks", map.network, { from, size }));
 
 function blocksOf(map, level) {
-  const words = (cell) => `${count(cell.n)} in use, ${count(cell.free)} free`, inside = (cell) => levelHash(map, cell.address, cell.size / 256);
+  const words = (cell) => `${count(cell.n)} taken, ${count(cell.free)} free`, inside = (cell) => levelHash(map, cell.address, cell.size / 256);
   const cells = blockCells(level).map((cell) => ({ ...cell, label: `${blockName(cell.address, cell.size)}, ${words(cell)}` }));
   return mapOf(cells, { at: toText(toNumber(map.at) - toNumber(map.at) % level.size), label: `Parts of ${map.network}`, choose: (cell) => go(inside(cell)),
     tell: (cell) => [h("p", { class: "address" }, blockName(cell.address, cell.size)), h("p", {}, words(cell)), h("p", {}, link("Open", inside(cell), "button"))] },
@@ -126,7 +127,7 @@ function rangesOf(map) {
     const own = [p.classes.length && `only for ${listed(p.classes)}`, p.lease_s !== map.lease_s && `lease ${leaseOf(p.lease_s)}`,
       ...p.options.map((o) => `${optionName(o)} ${o.values.join(", ")}`)].filter(Boolean).join("; ");
     return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), strip(p.size - p.free, p.size),
-      h("small", {}, `${count(p.used)} of ${count(p.size)} used, ${count(p.free)} free`, p.size > p.used + p.free && `, ${count(p.size - p.used - p.free)} free later`, reserved > 0 && `; ${count(reserved)} more reserved`),
+      h("small", {}, `${count(p.used)} of ${count(p.size)} taken, ${count(p.free)} free`, p.size > p.used + p.free && `, ${count(p.size - p.used - p.free)} free later`, reserved > 0 && `; ${count(reserved)} more reserved`),
       own && h("small", {}, capital(own)));
   }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)),
   map.size > map.used + map.free && h("p", { class: "quiet" }, "Free later: ", FREE_LATER));
@@ -157,11 +158,11 @@ export function render(map, { name, query }) {
   const { inside, outside } = map.next_free, next = outside ?? inside;
   return { title: map.network, content: [
     headOf(map, `${map.subnet}. `, map.size ? roomAlone(map.network) ?? `${count(map.free)} of ${count(map.size)} addresses are free for new clients.` : "Only static clients get an address here."),
-    familiesOf(map), tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
+    lacksRelay(map.network) && relayCard(map.network, map.subnet), familiesOf(map), tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
     h("div", { class: "below-map" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
       h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),
         h("p", { class: "quiet" }, outside ? "The next free one that no other client gets by itself." : inside ? "The next free one in the range." : "No address is free."),
         next && mayChange("operate") && h("p", { class: "row" }, button("Reserve it", () => reserve(next)))),
       h("section", { class: "card" }, h("h2", {}, "DHCP options"), toldOf(map))),
-    map.n_pools > 0 && rangesOf(map)] };
+    map.n_pools > 0 && rangesOf(map), !lacksRelay(map.network) && relayCard(map.network, map.subnet)] };
 }

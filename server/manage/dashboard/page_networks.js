@@ -2,6 +2,7 @@
 
 import { h, link, to } from "./dom.js";
 import { ask, mayChange } from "./ask.js";
+import { laterWords, whyLater } from "./later.js";
 import { askMap, cellsOf, picture } from "./map.js";
 import { endedAsFree } from "./recallable.js";
 import { changed, keep } from "./state.js";
@@ -20,7 +21,7 @@ const subnets = (n) => (n.subnet ?? n.ipv6?.subnets[0] ?? "no subnet") + (n.n_su
 const freeNow = (n) => sparesAlone(n.network) ?? n.free;
 const room = (n) => ((n.size && !n.free) || n.ipv6?.full ? h("strong", { class: "alarm" }, n.free ? "IPv6 is full" : "Full")
   : n.size === 0 ? h("small", {}, n.ipv6 && !n.subnet ? "IPv6 only" : "static clients only")
-  : h("small", {}, h("b", {}, count(freeNow(n))), " free"));
+  : h("small", {}, h("b", {}, count(freeNow(n))), " free", laterWords(n)));
 
 export const strip = (used, size) => h("span", { class: `strip ${size && used >= size ? "full" : ""}`, vars: { part: `${100 * used / (size || 1)}%` } });
 
@@ -34,7 +35,7 @@ export const networkCards = (networks) => [h("div", { class: "cards" }, networks
   h("span", { class: "pair" }, h("b", {}, n.network), h("small", {}, subnets(n))),
   n.map ? picture(cellsOf(n.map)) : n.size > 0 && strip(n.leased, n.leased + freeNow(n)),
   h("span", { class: "pair" }, h("small", {}, [n.subnet && `${count(n.leased)} in use`,
-    n.ipv6 && `${plural(n.ipv6.used, "lease")} of IPv6`].filter(Boolean).join(", ")), room(n))))), moreLater(networks)];
+    n.ipv6 && `${plural(n.ipv6.used, "lease")} of IPv6`].filter(Boolean).join(", ")), room(n))))), moreLater(networks), whyLater(networks)];
 
 export const every = 10000;
 export const watch = (status) => [status.settings_version];
@@ -55,7 +56,7 @@ function strips({ total, next, networks }, { search = "", offset = 0 }) {
   if (document.activeElement !== filter) filter.value = search;
   return [filter, total === 0 ? h("p", { class: "empty" }, "No network has this.") : h("ul", { class: "card strips" }, networks.map((n) => h("li", {},
     h("a", { href: `#${to("networks", n.network)}` }, h("b", {}, n.network), h("small", {}, subnets(n)), strip(n.size - n.free, n.size), room(n))))),
-  moreLater(networks),
+  moreLater(networks), whyLater(networks),
   total > STRIPS && h("p", { class: "row" }, offset > 0 && page("Fuller ones", Math.max(0, offset - STRIPS)), next && page("Emptier ones", next),
     h("small", {}, `${count(+offset + 1)} to ${count(+offset + networks.length)} of ${count(total)}`))];
 }

@@ -12,6 +12,8 @@ import { listed, plural, sentence } from "./words.js";
  * @property {number} node
  * @property {string} health
  * @property {string} serves
+ * @property {?string} seen
+ * @property {?string} seen6
  * @property {boolean} doubtful
  * @property {boolean} answers
  * @property {number} threshold_ms
@@ -21,6 +23,7 @@ import { listed, plural, sentence } from "./words.js";
  * @typedef {object} Relay
  * @property {string} address
  * @property {boolean} refused
+ * @property {boolean} silent
  * @property {{node: number, reached: string}[]} reaches
  *
  * @typedef {object} Service
@@ -35,6 +38,7 @@ import { listed, plural, sentence } from "./words.js";
  */
 
 const RELAYS_SHOWN = 3;
+const NETWORKS_NAMED = 3;
 
 /** @type {Record<string, string>} */
 const SIGNS = { well: "tick", limited: "mark", failed: "cross" };
@@ -72,7 +76,13 @@ function faultOf(status, relay) {
   return missed.length > 0 ? `does not reach ${listed(missed)}` : "";
 }
 
-/** @param {{address: string, fault: string}[]} relays */
+/**
+ * One of two relays may have failed with a node, if they run on one router.
+ * @type {(status: Status, relay: Relay) => boolean}
+ */
+const seemsDown = ({ verdict }, relay) => relay.silent && verdict.nodes.some((n) => n.absent);
+
+/** @param {{address: string, fault: string, isSilent?: boolean}[]} relays */
 function relayBox(relays) {
   const all = [...relays].sort((a, b) => Number(!a.fault) - Number(!b.fault)
     || a.address.localeCompare(b.address, "en", { numeric: true }));
@@ -80,14 +90,42 @@ function relayBox(relays) {
   return h("span", { class: `relays ${all[0].fault && "limited"}` },
     all.length > 1 ? "relays " : "relay ",
     h("span", {},
-      shown.map(({ address, fault }) => h(fault ? "b" : "span", {}, `${address} ${fault}`)),
+      shown.map(({ address, fault, isSilent }) => (isSilent && !fault
+        ? h("span", { class: "quiet" }, `${address} is silent`)
+        : h(fault ? "b" : "span", {}, `${address} ${fault}`))),
       all.length > shown.length && h("span", {}, `and ${all.length - shown.length} more`)));
 }
 
 /** @type {(status: Status, service: Service) => any} */
 const relaysOf = (status, { relays, awaits_relay: isAwaited }) => (relays.length > 0
-  ? relayBox(relays.map((relay) => ({ address: relay.address, fault: faultOf(status, relay) })))
+  ? relayBox(relays.map((relay) => ({
+    address: relay.address, fault: faultOf(status, relay), isSilent: seemsDown(status, relay) })))
   : isAwaited && h("span", { class: "relays waiting" }, "no relay yet"));
+
+/** @type {(status: Status, turn: Turn) => boolean} */
+const isUnheard = (status, turn) => jointOf(status, turn) === "waiting"
+  && (turn.seen ?? turn.seen6) === "nothing" && (turn.seen6 ?? turn.seen) === "nothing";
+
+/**
+ * Says once for all networks what their empty rings mean.
+ * @type {(status: Status, shown: Service[]) => string[]}
+ */
+function unheardOf(status, shown) {
+  /** @type {Map<string, string[]>} */
+  const nodesIn = new Map();
+  for (const { node } of servers(status.members)) {
+    const networks = shown.filter((s) => !s.awaits_relay
+      && s.nodes.some((turn) => turn.node === node && isUnheard(status, turn)));
+    const place = networks.length > NETWORKS_NAMED
+      ? plural(networks.length, "network")
+      : listed(networks.map((s) => s.network));
+    nodesIn.set(place, [...nodesIn.get(place) ?? [], nodeName(node)]);
+  }
+  return [...nodesIn].filter(([place]) => place)
+    .map(([place, names]) =>
+      sentence(`${listed(names)} ${names.length > 1 ? "have" : "has"} not yet heard a client `
+        + `connect in ${place}`));
+}
 
 /**
  * Says in words what a sign alone would leave open. Nodes with the same words share a sentence.
@@ -99,7 +137,8 @@ function notesOf(status, { nodes, relays, awaits_relay: isAwaited }) {
   const running = nodes.filter((turn) => jointOf(status, turn) !== "apart");
   const odd = running.filter((turn) => {
     const joint = jointOf(status, turn);
-    return joint !== "well" && !missed.includes(turn.node) && !(isAwaited && joint === "waiting");
+    return joint !== "well" && !missed.includes(turn.node) && !(isAwaited && joint === "waiting")
+      && !isUnheard(status, turn);
   });
   /** @param {Turn} turn */
   const wordsOf = (turn) => turn.remark ?? turn.text;
@@ -170,5 +209,6 @@ export function whoAnswers(status, most) {
         shown.map((service) => line(status, service)), strays.map(stray)),
       rest > 0 && h("p", {},
         link(`and ${plural(rest, "more network")}`, most ? "cluster" : "networks"))),
+    unheardOf(status, shown).map((words) => h("p", { class: "quiet unheard" }, words)),
     others.length > 0 && h("ul", { "class": "others", "aria-label": "Other nodes" }, others));
 }

@@ -61,11 +61,11 @@ function show() {
     read(map, step).then((line) => { asked.line = line; }, (error) => { asked.failure = sentence(error.message); }).then(show);
   }
   const line = past.line && [...past.line.slice(0, -1), map.used];
-  draw(title, `${count(map.used)} of ${count(map.size)} in use`);
+  draw(title, `${count(map.used)} of ${count(map.size)} taken in the ${map.n_pools > 1 ? "ranges" : "range"}`);
   draw(place, map.free === 0 ? h("p", { class: "alarm" }, "Full. The next new client gets no address.")
     : state.status.majority && h("p", {}, line ? outlook(map, line, step) : past.failure ?? "Reading the history\u2026"),
   line && [chart(line, map.size), h("p", { class: "pair" }, h("small", {}, `${span((line.length - 1) * step)} ago${line.length <= STEPS ? ", where the record begins" : ""}`),
-    h("small", {}, `${count(Math.min(...line))} to ${count(Math.max(...line))} used`), h("small", {}, "now"))]);
+    h("small", {}, `${count(Math.min(...line))} to ${count(Math.max(...line))} taken`), h("small", {}, "now"))]);
 }
 
 export function useOf(shown) {

@@ -342,7 +342,10 @@ TEST(failover_is_promised_only_as_far_as_it_was_seen)
     assert_string_equal(status.verdict.nodes.at[1].text, "Answers in 1 of 2 networks");
     turns[1][1].seen = "answered";
     service[0].lacks_spares = true;
-    assert_non_null(strstr(judge()->outlook, "But new clients in lan may get no address."));
+    assert_non_null(strstr(judge()->outlook, "But new clients in lan may then get no address."));
+    status.holds.recovered = true;
+    assert_non_null(strstr(judge()->outlook, "for a lease time after a restore"));
+    status.holds.recovered = false;
     turns[0][1] = (struct status_turn){ .node = 2 };
     assert_string_equal(judge()->headline, "Some clients depend on one node");
 }

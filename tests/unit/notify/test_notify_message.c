@@ -172,7 +172,9 @@ TEST(a_lone_node_offers_to_go_on_while_it_still_has_addresses)
     assert_string_equal(n.title, "office: Node 2 has few addresses left in lan");
     assert_has(n.text, "Addresses left for new clients in lan: 2.\n");
     assert_has(
-        n.text, "attic is switched off, go on alone for now: `leasehold recover --for-now`\n");
+        n.text,
+        "attic is switched off, confirm that, to serve all clients and to edit: `leasehold recover "
+        "--for-now`\n");
     assert_int_equal(n.severity, NOTIFICATION_WARNING);
     for (unsigned i = 0; i < status.alerts.n; i++) { /* rules on that label must not fire yet */
         assert_string_not_equal(status.alerts.at[i].id, "spares-used-up");

@@ -325,6 +325,13 @@ static bool is_kind(const json_t *values, const char *kind)
     return strcmp(member_text(values, "kind"), kind) == 0;
 }
 
+/* The set-up keeps the nodes from answering until it is finished. */
+static bool is_pause_of_setup(const json_t *values)
+{
+    return (is_kind(values, "node-drained") || is_kind(values, "node-resumed")) &&
+           strncmp(member_text(values, "author"), "set-up by ", strlen("set-up by ")) == 0;
+}
+
 /* Removes from the event values in @list, newest first, what another row tells in people's words.
  * A new series of numbers comes with a restore or a recovery, and the recovery of nodes that are
  * off for now follows the row of the person who has confirmed that. */
@@ -338,7 +345,7 @@ static void drop_machinery(json_t *list)
         if (is_kind(values, "recovery-requested") || is_kind(values, "numbers-skipped")) {
             is_confirmed = json_object_get(values, "for-now") != NULL;
         }
-        if (is_kind(values, "numbers-skipped") ||
+        if (is_kind(values, "numbers-skipped") || is_pause_of_setup(values) ||
             (is_confirmed && is_kind(values, "cluster-recovered"))) {
             (void)json_array_remove(list, i);
         }
@@ -367,6 +374,9 @@ static void answer_activity(
     oui_refresh();
     node_hosts_fetch(request->calls, &nodes);
     for (size_t i = 0; i < json_array_size(list); i++) {
+        if (is_kind(json_array_get(list, i), "cluster-restored")) {
+            nodes.n = 0; /* before it, the numbers were those of other hosts */
+        }
         (void)json_array_set_new(
             list, i, entry_of(request, json_array_get(list, i), names, &nodes));
     }

@@ -8,6 +8,7 @@
 #include "server/manage/admin/leases/lent.h"
 #include "server/manage/admin/status/status6.h"
 #include "storage/settings/network6.h"
+#include "storage/store_holds.h"
 
 /* GET /v1/networks: the configured networks, with their pool utilization. */
 
@@ -20,7 +21,8 @@ struct listed {
     struct ip4_prefix subnet; /* the first one */
     struct pool_figures use;
     uint64_t recallable;
-    uint64_t outside; /* addresses in use that `use` lacks, as beside the pools */
+    uint64_t outside;        /* addresses in use that `use` lacks, as beside the pools */
+    struct instant later_at; /* wall time at which the first withheld address is free; 0: unknown */
     bool has_v6;
     unsigned n_subnets6;
     struct prefix6 *subnets6; /* includes the prefix delegation pools */
@@ -91,6 +93,25 @@ static uint64_t count_in_use(const struct lease_table *leases, struct ip4_prefix
     return n;
 }
 
+static void find_later(const struct admin_sources *sources, struct list *list)
+{
+    const struct store *s = sources->store;
+    const struct network *networks = network_map_settings(store_map(s))->networks;
+    const struct instant now = replica_cluster_time(sources->replica);
+    unsigned n_rows = 8192; /* no client is answered meanwhile */
+
+    for (struct listed *l = list->at; list->n > 0 && l < list->at + list->n; l++) {
+        if (l->use.size > l->use.used + l->use.free) {
+            const struct former_wait wait =
+                store_former_wait(s, &networks[l->index], false, now, &n_rows);
+
+            if (!instant_is_never(wait.first_end)) {
+                l->later_at = wall_of(store_wall(s), wait.first_end);
+            }
+        }
+    }
+}
+
 /* Runs on the loop thread. It costs as much as the pool count that the loop does every second. */
 static bool collect_networks(struct call *call, const struct admin_sources *sources)
 {
@@ -123,6 +144,7 @@ static bool collect_networks(struct call *call, const struct admin_sources *sour
         }
     }
     count_lent(sources, list);
+    find_later(sources, list);
     return false;
 }
 
@@ -188,10 +210,10 @@ static bool matches(const struct listed *l, const char *search)
 
 static json_t *listed_json(const struct listed *l)
 {
-    char subnet[IP4_PREFIX_TEXT_MAX];
+    char subnet[IP4_PREFIX_TEXT_MAX], later[INSTANT_TEXT_MAX];
 
     return json_pack(
-        "{s:s, s:s?, s:i, s:I, s:I, s:I, s:I, s:I, s:o*}",
+        "{s:s, s:s?, s:i, s:I, s:I, s:I, s:I, s:I, s:s*, s:o*}",
         "network",
         l->name,
         "subnet",
@@ -208,6 +230,8 @@ static json_t *listed_json(const struct listed *l)
         (json_int_t)l->use.free,
         "recallable",
         (json_int_t)l->recallable,
+        "later_at",
+        l->later_at.ms == 0 ? NULL : instant_format(l->later_at, later),
         "ipv6",
         l->has_v6 ? v6_json(l) : NULL);
 }

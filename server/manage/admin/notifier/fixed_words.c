@@ -32,6 +32,7 @@ static const struct words ends[] = {
 static const struct words events[] = {
     { "backup-answering", "Node {node} began to answer in {network} in place of the first node." },
     { "backup-quiet", "The first node of {network} answers again, and node {node} stepped back." },
+    { "cluster-restored", "The backup of {saved} was restored. Changes after that time are missing." },
     { "database-held", "A program[ ({program})] holds the database of node {node}." },
     { "diverged", "The databases of nodes {node} and {peer} differ." },
     { "handover-refused", "{machine} does not get {other-address}, which another client holds: {reason}." },

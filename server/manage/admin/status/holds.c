@@ -116,8 +116,8 @@ static void collect_former_holds(
         arena_array(arena, settings->n_networks, sizeof *status->former_holds.at);
     for (unsigned i = 0; i < settings->n_networks && status->former_holds.at != NULL; i++) {
         const struct network *n = &settings->networks[i];
-        const struct former_wait wait =
-            store_former_wait(sources->store, n, replica_cluster_time(sources->replica), &n_rows);
+        const struct former_wait wait = store_former_wait(
+            sources->store, n, true, replica_cluster_time(sources->replica), &n_rows);
 
         if (wait.n > 0) {
             status->former_holds.at[status->former_holds.n++] = (struct status_former_hold){

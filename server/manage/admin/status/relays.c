@@ -50,12 +50,24 @@ static const char *reached_by(enum seen seen)
     return seen == SEEN_NOTHING || seen == SEEN_MISSED_ONE ? "unseen" : ANSWER_YES;
 }
 
+/* Returns whether the last request of a network with two relays has come only by the other one. */
+static bool is_silent(const struct evidence *e, const char *network, const struct path *p)
+{
+    const struct path *paths[EVIDENCE_PATHS_OF_NETWORK];
+    const unsigned n = evidence_paths_of(e, bytes_of_text(network), p->key.is_ipv6, paths);
+    const struct path *other = n == 2 ? paths[paths[0] == p] : NULL;
+
+    return other != NULL && other->key.relay.n > 0 && other->source != 0 &&
+           (p->source == 0 || other->received_at.ms - p->received_at.ms > COPY_MS);
+}
+
 void relays_add(
     struct status_service *s, struct arena *arena, const struct evidence *e, const struct path *p)
 {
     struct status_relay relay = {
         .address = text_of(arena, p->key.relay),
         .family = p->key.is_ipv6 ? 6 : 4,
+        .silent = is_silent(e, s->network, p),
         .reaches.at = arena_array(arena, s->nodes.n + 1u, sizeof *relay.reaches.at),
     };
 

@@ -108,7 +108,10 @@ static const char *put_outlook(
         return ANSWER_NO;
     }
     if (w->without_spares.n > 0) {
-        put_about(t, " But new clients in ", &w->without_spares, " may get no address.");
+        put_about(t, " But new clients in ", &w->without_spares, " may then get no address.");
+        if (status->holds.recovered) {
+            strbuf_printf(t, " That can last for a lease time after a restore or recovery.");
+        }
         return ANSWER_NO;
     }
     if (w->untested.n > 0) {
