@@ -255,6 +255,10 @@ void upkeep_status_received(struct replica *r, unsigned member, const struct pee
         r->catching_up.is_target_known = true;
         r->catching_up.target = s->applied_index;
     }
+    if (s->applied_index < r->upkeep.new_peer_index) {
+        /* It drops the gossip about networks that its settings do not have yet. */
+        r->upkeep.new_peer_until = instant_add_ms(now.monotonic, r->config.peer_timeout_ms);
+    }
     rollback_status_received(r, r->status.members[member].node, s);
     take_gossip(r, r->status.members[member].node, s);
     pass_on(r, member, s);

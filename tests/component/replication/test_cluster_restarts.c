@@ -19,6 +19,27 @@ TEST(rule_72_a_node_that_was_away_catches_up_from_the_log_before_it_serves)
     assert_int_equal(replica_counters(cluster.nodes[follower].replica)->snapshots_restored, 0);
 }
 
+static bool has_new_peer(struct cluster *c, void *data)
+{
+    return replica_has_new_peer(c->nodes[*(unsigned *)data].replica);
+}
+
+static bool has_no_new_peer(struct cluster *c, void *data)
+{
+    return !has_new_peer(c, data);
+}
+
+TEST(a_peer_is_new_for_a_moment_after_its_start)
+{
+    unsigned follower = cluster_follower(&cluster), leader = cluster_leader(&cluster);
+
+    cluster_stop(&cluster, follower);
+    assert_true(cluster_run_until(&cluster, 20000, has_no_new_peer, &leader));
+    cluster_start(&cluster, follower);
+    assert_true(cluster_run_until(&cluster, 20000, has_new_peer, &leader));
+    assert_true(cluster_run_until(&cluster, 20000, has_no_new_peer, &leader));
+}
+
 TEST(a_cluster_that_was_off_comes_back_with_all_it_had)
 {
     struct command c = cluster_bind(9);
@@ -120,6 +141,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(rule_72_a_node_that_was_away_catches_up_from_the_log_before_it_serves, cluster_formed),
+        CASE(a_peer_is_new_for_a_moment_after_its_start, cluster_formed),
         CASE(a_cluster_that_was_off_comes_back_with_all_it_had, cluster_formed),
         CASE(
             rule_74_a_node_that_gets_a_snapshot_serves_when_it_has_it,
