@@ -42,6 +42,16 @@ __attribute__((format(printf, 2, 3))) static int exec(struct db *db, const char 
     return r;
 }
 
+/* Gives an index of version 0.8.0 the estimate of finish_draft(). That only makes queries faster,
+ * so a failure, as on a full disk, must not keep the node from starting. */
+static void renew_estimates(struct db *db)
+{
+    (void)db_exec(
+        db,
+        "UPDATE sqlite_stat1 SET stat = '1000 3 unordered' "
+        "WHERE idx GLOB 'binding_by_*' AND stat = '1000 5 unordered'");
+}
+
 int binding_index_load(struct db *db)
 {
     int64_t n = 0;
@@ -49,6 +59,9 @@ int binding_index_load(struct db *db)
         db, "SELECT count(*) FROM sqlite_schema WHERE name GLOB 'binding_by_*'", &n);
 
     db->index = (struct db_index_progress){ .n_complete = (unsigned)n };
+    if (n > 0) {
+        renew_estimates(db);
+    }
     return r == 0 ? db_exec(db, DROP_DRAFT) : r;
 }
 
@@ -107,11 +120,12 @@ static int fill_draft(struct db *db, const char *column, uint64_t n_rows)
 }
 
 /* The estimate is that of the table (schema/0040_after_move.sql). Without `unordered`, SQLite would
- * sort or group by the index, and so read the whole table at random. */
+ * sort or group by the index, and so read the whole table at random. With five rows for each value,
+ * it would rather make a temporary index for a join from a table that has no statistics. */
 static int finish_draft(struct db *db, const char *column)
 {
     static const char sql[] = DROP_TRIGGERS
-        "INSERT INTO sqlite_stat1 VALUES ('binding', 'binding_by_%s', '1000 5 unordered');"
+        "INSERT INTO sqlite_stat1 VALUES ('binding', 'binding_by_%s', '1000 3 unordered');"
         "PRAGMA writable_schema = ON;"
         "UPDATE sqlite_schema SET type = 'index', name = 'binding_by_%s', tbl_name = 'binding', "
         "sql = 'CREATE INDEX binding_by_%s ON binding (%s) WHERE %s IS NOT NULL' "

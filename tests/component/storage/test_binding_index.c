@@ -190,6 +190,45 @@ TEST(a_draft_that_a_crash_has_left_is_not_trusted)
     assert_indexed();
 }
 
+static bool is_indexed_for_a_foreign_table(void)
+{
+    sqlite3 *reader = sql_connect(file_in(dir, "leases.db"));
+    sqlite3_stmt *s = NULL;
+    bool is_indexed = false;
+
+    (void)sqlite3_exec(
+        reader, "CREATE TEMP TABLE c (ticket INTEGER PRIMARY KEY, address TEXT)", NULL, NULL, NULL);
+    assert_int_equal(
+        sqlite3_prepare_v2(
+            reader,
+            "EXPLAIN QUERY PLAN SELECT h.hw_address FROM c JOIN history h ON h.address = c.address "
+            "ORDER BY c.ticket",
+            -1,
+            &s,
+            NULL),
+        SQLITE_OK);
+    while (sqlite3_step(s) == SQLITE_ROW) {
+        is_indexed |= strstr((const char *)sqlite3_column_text(s, 3), "binding_by_address") != NULL;
+    }
+    (void)sqlite3_finalize(s);
+    (void)sqlite3_close(reader);
+    return is_indexed;
+}
+
+TEST(a_join_from_a_table_without_statistics_uses_them_also_after_an_upgrade)
+{
+    fill_db();
+    assert_int_equal(binding_index_extend(db, UINT64_MAX), BINDING_INDEX_UNFINISHED);
+    assert_int_equal(binding_index_extend(db, UINT64_MAX), 0);
+    assert_true(is_indexed_for_a_foreign_table());
+    assert_int_equal(
+        db_exec(
+            db, "UPDATE sqlite_stat1 SET stat = '1000 5 unordered' WHERE idx GLOB '*_by_*text'"),
+        0);
+    open_db();
+    assert_true(is_indexed_for_a_foreign_table());
+}
+
 static unsigned pages_of_renewals(void)
 {
     const unsigned before = *db_wal_pages(db);
@@ -406,6 +445,7 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         CASE(rows_may_come_change_and_go_while_an_index_is_made),
         CASE(a_draft_that_a_crash_has_left_is_not_trusted),
+        CASE(a_join_from_a_table_without_statistics_uses_them_also_after_an_upgrade),
         CASE(a_renewal_writes_no_page_of_an_index),
         CASE(one_lease_more_brings_indexes_step_by_step_and_no_snapshot_has_them),
         CASE(a_start_makes_them_unless_the_history_is_short_or_the_disk_is_small),
