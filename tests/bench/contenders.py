@@ -6,10 +6,12 @@ import http.client
 import itertools
 import json
 import re
+import time
 
 from crowd import NETWORKS, Client, Relay
 from servers import LAN, SOURCE, unpacked, wait_for
 import faults
+import settling
 from lab import Inside
 from usual import ANSWERS, UsualNode
 
@@ -63,6 +65,9 @@ class Site:
         """The server whose loss should hurt most."""
         return self.servers[0]
 
+    def wait_for_rest(self):
+        """Waits for the work that the servers do by themselves after a client has come."""
+
     def new_clients(self, count, network):
         return [Client(next(self.serials), network) for _ in range(count)]
 
@@ -114,6 +119,19 @@ class Pair(Site):
 
     def is_normal(self):
         return all(host.is_ready() for host in self.hosts)
+
+    def wait_for_rest(self):
+        """The nodes take spare addresses in several rounds, and what a survivor can give out depends on how far they came."""
+        def spares():
+            return [host.status()["spares"] for host in self.servers]
+
+        def have_all_spares():
+            before = spares()
+            settling.settle(self.hosts)
+            time.sleep(settling.STANDSTILL_S)
+            return spares() == before
+
+        assert wait_for(have_all_spares, 120), "the spare addresses keep changing"
 
     def first(self):
         leader = self.hosts[self.hosts[0].status()["leader"] - 1]
