@@ -80,6 +80,7 @@ add_library(admin STATIC
   common/destinations.c
   common/event_text.c
   common/feature_level.c
+  common/fixed_words.c
   common/handler.c
   common/loop_read.c
   common/node_hosts.c
@@ -171,7 +172,6 @@ add_library(admin STATIC
   networks/subnet_options.c
   notifier/delivery.c
   notifier/event_rows.c
-  notifier/fixed_words.c
   notifier/message.c
   notifier/notifier.c
   notifier/rules.c

@@ -4,11 +4,10 @@
 
 #include "base/hash.h"
 #include "base/own.h"
-#include "server/manage/admin/notifier/fixed_words.h"
+#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/notifier/message.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/status/alert_list.h"
-#include "server/manage/admin/status/outage.h"
 #include "server/manage/admin/status/verdict.h"
 #include "support/test.h"
 
@@ -235,8 +234,8 @@ static struct notification message_of_kind(enum alert_kind kind)
     one = (struct alerts){ .status = &status, .arena = &arena };
     alerts_about(&one, 1, "lan", "eth0");
     alerts_set_number(&one, "paused", 3);
+    alerts_set_flag(&one, "missing", true);
     alerts_set_text(&one, "mac", "02:00:00:00:00:01");
-    alerts_set_text(&one, "news", status.majority ? OUTAGE_NOBODY_DOWN : NULL);
     alerts_set_flag(&one, "renews", status.outage.renews);
     alerts_set_flag(&one, "serves", status.outage.serves);
     alerts_raise(&one, kind);
@@ -305,49 +304,33 @@ TEST(a_message_also_has_the_fixed_words)
     assert_string_equal(next_message(10).fixed_title, "office: No quorum");
 }
 
-/* Returns a value for each key that @phrase writes. */
-static json_t *values_for(const char *phrase)
+TEST(the_fixed_title_has_the_values_of_its_alert)
 {
-    json_t *values = json_pack("{s:b}", "reachable", true);
-
-    for (const char *at = strchr(phrase, '{'); at != NULL; at = strchr(at + 1, '{')) {
-        (void)json_object_setn_new(values, at + 1, strcspn(at + 1, "}"), json_string("1"));
-    }
-    return values;
+    load("{'refused_relays': [{'address': '10.9.0.1', 'reason': 'UNKNOWN_RELAY', 'network': 'lan',"
+         " 'others_serve': true}]}");
+    status.members.at[0].fresh = true;
+    assert_string_equal(
+        next_message(120).fixed_title, "office: The relay 10.9.0.1 of lan is refused");
+    load("{}");
+    status.members.at[0].returning = true;
+    assert_string_equal(next_message(120).fixed_title, "office: Node 1 is unreachable");
+    assert_string_equal(fixed_words(FIXED_TITLE, "not-released", "its own"), "its own");
 }
 
+/* A release adds rows at the end, and then raises both numbers. */
 TEST(no_released_word_has_changed_for_programs)
 {
-    enum part { TITLE, END, SENTENCE };
-
-    static const struct {
-        enum part part;
-        const char *kind, *phrase;
-    } released[] = {
-
-#include "unit/notify/released_words.def"
+    static const char *const rows[] = {
+#define FIXED(part, kind, phrase) #part kind phrase,
+#include "server/manage/admin/common/fixed_words.def"
+#undef FIXED
     };
+    uint64_t sum = 0;
 
-    for (unsigned i = 0; i < ARRAY_LENGTH(released); i++) {
-        const char *kind = released[i].kind;
-        char former[PHRASE_MAX], present[PHRASE_MAX];
-        json_t *values = released[i].part == TITLE
-                             ? parse("{'node': 1, 'network': 'lan', 'subject': 'eth0'}")
-                             : values_for(released[i].phrase);
-
-        (void)phrase_write(released[i].phrase, values, former);
-        if (released[i].part == TITLE) {
-            load("{}");
-            assert_string_equal(
-                message_of_kind(alert_kind_named(kind)).fixed_title + strlen("office: "), former);
-        } else {
-            const char *phrase =
-                released[i].part == END ? fixed_words_resolved(kind) : fixed_words_event(kind);
-
-            assert_string_equal(phrase_write(phrase, values, present), former);
-        }
-        json_decref(values);
+    for (unsigned i = 0; i < 195; i++) {
+        sum = hash64(bytes_of_text(rows[i]), sum);
     }
+    assert_int_equal(sum, 0xa90bf8a745c25637);
 }
 
 TEST(a_cluster_that_is_being_set_up_gets_an_hour)
@@ -474,6 +457,7 @@ int main(void)
         cmocka_unit_test(the_keys_are_those_that_nodes_of_0_4_0_compute),
         cmocka_unit_test(no_alert_takes_more_than_forty_words),
         cmocka_unit_test(a_message_also_has_the_fixed_words),
+        cmocka_unit_test(the_fixed_title_has_the_values_of_its_alert),
         cmocka_unit_test(no_released_word_has_changed_for_programs),
         cmocka_unit_test(a_cluster_that_is_being_set_up_gets_an_hour),
         cmocka_unit_test(many_alerts_fit_one_message),

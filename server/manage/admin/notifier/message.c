@@ -6,8 +6,8 @@
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/manage/admin/common/event_text.h"
+#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/common/phrase.h"
-#include "server/manage/admin/notifier/fixed_words.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/manage/admin/status/alert_spec.h"
@@ -70,8 +70,8 @@ static void put_headline(
     enum wording wording)
 {
     const struct schedule_entry *e = item->entry;
-    char duration[PART_MAX], resolved[PHRASE_MAX], fixed[PHRASE_MAX];
-    const char *title = wording == FIXED ? fixed_words_title(&e->alert, fixed) : e->alert.title;
+    char duration[PART_MAX], resolved[PHRASE_MAX];
+    const char *title = wording == FIXED ? e->alert.fixed_title : e->alert.title;
 
     if (!is_over(item)) {
         strbuf_printf(t, "%s%s", item->news == NEWS_REMINDER ? "Still: " : "", title);
@@ -250,7 +250,8 @@ static void put_event(struct event_list *list, const json_t *event)
         strbuf_printf(&list->for_people, "%s\n", line);
         strbuf_printf(&list->fixed, "%s\n", line);
     } else {
-        const char *phrase = fixed_words_event(member_text(values, "kind"));
+        const char *kind = member_text(values, "kind");
+        const char *phrase = fixed_words(FIXED_SENTENCE, kind, event_phrase(kind));
 
         put_sentence(&list->for_people, event_sentence(values, &list->nodes));
         put_sentence(&list->fixed, event_sentence_by(phrase, values, &no_names));

@@ -5,7 +5,7 @@
 
 #include "base/hash.h"
 #include "server/config/values.h"
-#include "server/manage/admin/notifier/fixed_words.h"
+#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/manage/admin/status/alert_list.h"
 #include "server/manage/admin/status/pair.h"
@@ -77,6 +77,7 @@ void notify_convert(
     (void)snprintf(ret->network, sizeof ret->network, "%s", text_of(a->network));
     (void)snprintf(ret->subject, sizeof ret->subject, "%s", text_of(a->subject));
     (void)snprintf(ret->title, sizeof ret->title, "%s", text_of(a->title));
+    (void)snprintf(ret->fixed_title, sizeof ret->fixed_title, "%s", text_of(a->fixed_title));
     (void)snprintf(ret->effect, sizeof ret->effect, "%s", text_of(a->effect));
     (void)snprintf(
         ret->step, sizeof ret->step, "%s", a->steps.n == 0 ? "" : text_of(a->steps.at[0]));
@@ -125,8 +126,8 @@ bool notify_resolved(
     bool has_fixed_words,
     char out[PHRASE_MAX])
 {
-    const char *phrase = has_fixed_words ? fixed_words_resolved(a->kind)
-                                         : alert_spec(alert_kind_named(a->kind))->resolved;
+    const char *own = alert_spec(alert_kind_named(a->kind))->resolved;
+    const char *phrase = has_fixed_words ? fixed_words(FIXED_END, a->kind, own) : own;
     const struct status_member *member = status_member_of(status, a->node);
     const struct node_hosts nodes = advice_names(status);
     json_t *values = json_pack(

@@ -34,7 +34,7 @@ struct alert_step {
     const char *target; /* the key of the node that the job is done to; by default "node" */
 };
 
-enum { ALERT_STEPS_MAX = 6 };
+enum { ALERT_STEPS_MAX = 8 };
 
 /* How long an alert must last to be sent. server/manage/admin/notifier/rules.h has the times. */
 enum alert_delay {
@@ -81,7 +81,7 @@ enum {
  * causes.c says which alerts follow from another.
  *
  * A notification has the title, the effect and the first step: at most 33 words together.
- * Programs and webhooks keep the released `title` and `resolved` (notifier/fixed_words.h).
+ * Programs and webhooks keep the released `title` and `resolved` (common/fixed_words.h).
  */
 struct alert_spec {
     const char *kind;

@@ -236,7 +236,8 @@ static void check_silent(struct alerts *a, const struct status *status, struct i
         alerts_set_flag(
             a, "witness", member->witness && verdict_is_voter(member) && status->majority);
         alerts_set_flag(a, "spare", verdict_spare_voters(status) > 0);
-        alerts_set_flag(a, "joining", verdict_is_joining(member));
+        alerts_set_flag(a, "missing", !member->returning && !verdict_is_joining(member));
+        alerts_set_flag(a, "joining", !member->returning && verdict_is_joining(member));
         alerts_set_flag(a, "returning", member->returning);
         set_closed_holds(a, status, member->node);
         alerts_raise(a, ALERT_IS_NODE_SILENT);

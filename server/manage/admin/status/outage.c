@@ -562,13 +562,13 @@ const char *outage_news(const struct status *status, struct arena *arena)
     struct strbuf t = strbuf_of(buffer, sizeof buffer);
 
     if (lost.n == 0) {
-        return OUTAGE_NOBODY_DOWN;
+        return "The nodes cannot store changes";
     }
     advice_put_nodes(&t, status, &lost);
     return status_print(arena, "%s %s", buffer, lost.n == 1 ? "is down" : "are unreachable");
 }
 
-/* Names the hosts of the voters that are unreachable. */
+/* Names the voters that are unreachable: `missing` in a headline, and `lost` with hints. */
 static void set_lost(struct alerts *a, const struct status *status)
 {
     const struct advice_nodes lost = advice_lost_voters(status);
@@ -585,6 +585,9 @@ static void set_lost(struct alerts *a, const struct status *status)
     }
     advice_put_list(&t, &hosts);
     alerts_set_text(a, "lost", buffer);
+    t = strbuf_of(buffer, sizeof buffer);
+    advice_put_nodes(&t, status, &lost);
+    alerts_set_text(a, "missing", lost.n == 0 ? NULL : buffer);
 }
 
 /* Names the node to replace. Only a node that serves meanwhile can wait for the new box. */

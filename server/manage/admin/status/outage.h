@@ -84,7 +84,6 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
 void outage_spare_alerts(struct alerts *a, const struct status *status);
 
 /* Returns why there is no quorum, such as "gw-a is down". */
-#define OUTAGE_NOBODY_DOWN "The nodes cannot store changes"
 const char *outage_news(const struct status *status, struct arena *arena);
 
 #endif

@@ -66,6 +66,7 @@ struct status_texts {
 #define KEY_TEXT(m)   TEXT(m)
 #define LIST(kind, m) struct { unsigned n; struct kind *at; } m;
 #define ONE(kind, m)  struct kind m;
+#define INNER(type, m) type m;
 #define END           };
 #include "server/manage/admin/status/status.def"
 #undef BEGIN
@@ -80,6 +81,7 @@ struct status_texts {
 #undef KEY_TEXT
 #undef LIST
 #undef ONE
+#undef INNER
 #undef END
 /* clang-format on */
 

@@ -22,6 +22,7 @@
 #define TEXTS(m)     PLAIN(TEXTS, m, false)
 #define LIST(kind, m) { #m, STATUS_LIST, offsetof(struct RECORD, m), &kind##_shape, false },
 #define ONE(kind, m)  { #m, STATUS_ONE, offsetof(struct RECORD, m), &kind##_shape, false },
+#define INNER(type, m)
 #define END           }; \
     const struct status_shape STATUS_JOIN(RECORD, _shape) = { STATUS_JOIN(RECORD, _fields), \
         ARRAY_LENGTH(STATUS_JOIN(RECORD, _fields)), sizeof(struct RECORD) };
