@@ -14,7 +14,8 @@
  * For each network, event=backup-answering is raised with the first such answer. If no faster node
  * serves then, it names one as `peer`, and backup-quiet follows only when one serves again. A
  * backup also answers a client that has waited long, or says so, while all nodes are well. Then
- * neither event has a `peer`. A network that was removed from the settings is forgotten.
+ * neither event has a `peer`, and the first names the client and the `main` server. A network that
+ * was removed from the settings is forgotten.
  */
 enum { SETTLE_MS = 10000 }; /* of the latch, so that a flapping node does not fill the log */
 
@@ -102,7 +103,21 @@ static void raise_event(const struct failover *s, uint32_t peer)
     }
 }
 
-void exchange_note_failover(struct exchanges *x, const struct exchange_head *h)
+static void raise_beside_main(const struct failover *s, uint32_t main_server, struct bytes mac)
+{
+    char text[HARDWARE_ADDRESS_MAX * 3 + 1];
+
+    event_raise(
+        EVENT_BACKUP_ANSWERING,
+        "network=%s node=%u main=%u%s%s",
+        s->network,
+        s->node,
+        main_server,
+        mac.n == 0 ? "" : " hardware=",
+        mac.n == 0 ? "" : bytes_format_hex(mac, ':', text, sizeof text));
+}
+
+void exchange_note_failover(struct exchanges *x, const struct exchange_head *h, struct bytes mac)
 {
     const bool has_thresholds = h->network != NULL && h->network->n_thresholds > 0;
     const uint32_t faster = has_thresholds ? faster_in(h->network, &h->view).any : 0;
@@ -127,10 +142,16 @@ void exchange_note_failover(struct exchanges *x, const struct exchange_head *h)
     s->node = h->view.self;
 
     /* The view of @h also lacks the nodes that serve, but have not got this message. */
-    const bool takes_over = s->replaced == 0 && faster_for(x, h->network, s).serving == 0;
+    const uint32_t serving = s->replaced == 0 ? faster_for(x, h->network, s).serving : 0;
+    const bool takes_over = s->replaced == 0 && serving == 0;
 
     s->replaced = takes_over ? faster : s->replaced;
-    if (event_latch_update(&s->latch, true, h->now) || takes_over) {
+    if (!event_latch_update(&s->latch, true, h->now) && !takes_over) {
+        return;
+    }
+    if (s->replaced == 0) {
+        raise_beside_main(s, serving, mac);
+    } else {
         raise_event(s, s->replaced);
     }
 }

@@ -292,7 +292,7 @@ void exchange4_report(struct exchanges *x, const struct exchange4 *e)
             note_wait(x, e);
         }
         if (is_for_the_fastest(e)) {
-            exchange_note_failover(x, &e->head);
+            exchange_note_failover(x, &e->head, hardware_address(&e->message.header.hardware));
             note_answer(x, e);
         }
     }

@@ -280,7 +280,7 @@ void exchange6_report(struct exchanges *x, const struct exchange6 *e)
         }
     }
     if (verdict == VERDICT_OFFER || verdict == VERDICT_PROPOSE_BIND) {
-        exchange_note_failover(x, &e->head);
+        exchange_note_failover(x, &e->head, e->requester.client.hw_address);
     }
     if ((verdict == VERDICT_OFFER || e->kind == REQUEST6_REQUEST) &&
         exchange_is_answered(&e->head) && lease_of(e).length > 0) {
