@@ -130,7 +130,7 @@ def screenshot(page):
 
 
 def first_minute(page):
-    page.sees("Not all networks are served yet", "No request from phones has arrived yet",
+    page.sees("Not all networks have been heard yet", "No request from phones has arrived yet",
               "The same goes for cameras and guests.")
     page.until(lambda: len(page.driver.find_elements("css selector", ".problems > li")) == 1)
     has_rows(page, "gw-a main .*", "gw-b backup .*", "guests no relay yet .*")

@@ -176,6 +176,7 @@ add_library(admin STATIC
   notifier/notifier.c
   notifier/rules.c
   notifier/saved.c
+  notifier/told.c
   reservations/blocks.c
   reservations/change_calls.c
   reservations/change_command.c

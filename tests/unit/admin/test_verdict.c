@@ -178,7 +178,7 @@ TEST(an_unreachable_node_comes_before_other_warnings)
 
     status.network_problems.at = &unlinked;
     status.network_problems.n = 1;
-    assert_string_equal(judge()->headline, "Not all networks are served yet");
+    assert_string_equal(judge()->headline, "Not all networks have been heard yet");
     members[1].skew_ms = 60000;
     lose(3);
     assert_string_equal(judge()->headline, "3 things need you");

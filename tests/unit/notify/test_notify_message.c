@@ -7,6 +7,7 @@
 #include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/notifier/message.h"
 #include "server/manage/admin/notifier/rules.h"
+#include "server/manage/admin/notifier/told.h"
 #include "server/manage/admin/status/alert_list.h"
 #include "server/manage/admin/status/verdict.h"
 #include "support/test.h"
@@ -30,7 +31,9 @@ static struct arena arena;
 static struct status status;
 static struct notify_alerts alerts;
 static struct schedule schedule;
-static struct message_context context = { &status, "https://10.0.0.2:8443/", &arena };
+static struct message_context context = {
+    &status, "https://10.0.0.2:8443/", &arena, 1800000000000
+};
 static const struct node_receiver everything = {
     .label = { (const uint8_t *)"mail x", 6 }
 };
@@ -68,10 +71,9 @@ static void find(void)
     notify_find_alerts(&status, &arena, (struct instant){ 1800000000000 }, &alerts);
 }
 
-/* Lets time pass until a message is due, which must be after @seconds, and delivers it. */
-static struct notification next_message(int seconds)
+/* Lets time pass until a message is due, or for @limit seconds. Returns how many have passed. */
+static int pass(int limit, struct schedule_batch *ret_batch)
 {
-    static struct schedule_batch batch;
     const struct notify_alert *list[SCHEDULE_ALERTS_MAX];
     struct schedule_input in = { .now_ms = schedule.now_ms, .alerts = list, .is_current = true };
     int passed = -1;
@@ -80,9 +82,25 @@ static struct notification next_message(int seconds)
     in.n_alerts = notify_select_alerts(&alerts, &everything, list);
     do {
         in.now_ms += 1000;
+        in.wall_ms = context.wall_ms + in.now_ms;
         schedule_update(&schedule, &in);
-    } while (++passed < 4000 && !schedule_next(&schedule, &batch));
-    assert_in_range(passed, seconds - 1, seconds);
+    } while (++passed < limit && !schedule_next(&schedule, ret_batch));
+    return passed;
+}
+
+static void assert_silence(int seconds)
+{
+    static struct schedule_batch batch;
+
+    assert_int_equal(pass(seconds, &batch), seconds);
+}
+
+/* Delivers the next message, which must be due after @seconds. */
+static struct notification next_message(int seconds)
+{
+    static struct schedule_batch batch;
+
+    assert_in_range(pass(seconds + 1, &batch), seconds - 1, seconds);
 
     struct notification n = message_of_alerts(&context, &batch);
 
@@ -446,6 +464,192 @@ TEST(only_a_second_fault_of_the_same_node_comes_again)
     }
 }
 
+/* ---- One failure, two messages */
+
+/* Node 1 of a pair is down, and the receiver knows. */
+static void lose_partner(bool is_for_people)
+{
+    load("{'majority': false, 'outage': {'renews': true, 'serves': true, 'may_go_on': true},"
+         " 'spares': [{'network': 'lan', 'family': 4, 'left': 5}]}");
+    status.members.n = 2;
+    schedule.is_for_people = is_for_people;
+    assert_string_equal(next_message(10).items[0].kind, "no-majority");
+}
+
+static void regain_quorum(void)
+{
+    status.majority = status.holds.pair_serves_alone = true;
+    status.outage = (struct status_outage){ .serves = false };
+}
+
+TEST(the_all_clear_has_the_title_of_the_outage)
+{
+    for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
+        lose_partner(is_for_people);
+        status.spares.at[0].lent = 5;
+        assert_string_equal(next_message(120).items[0].kind, "spares-low");
+
+        const struct schedule_entry first = schedule.entries[0]; /* the table has no order */
+
+        schedule.entries[0] = schedule.entries[schedule.n - 1];
+        schedule.entries[schedule.n - 1] = first;
+        regain_quorum();
+        status.members.at[0].fresh = true;
+
+        const struct notification n = next_message(60);
+
+        assert_has(n.title, "office: Both nodes work together again, after ");
+        assert_has(n.fixed_title, "office: Quorum is back, after ");
+        assert_int_equal(n.n_items, is_for_people ? 1 : 2);
+        assert_silence(3600);
+    }
+}
+
+TEST(off_for_now_gives_people_one_message)
+{
+    for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
+        lose_partner(is_for_people);
+        regain_quorum();
+        status.members.at[0].returning = true;
+        status.members.at[0].role = "standby";
+        status.members.at[0].age_ms = -1;
+        assert_has(next_message(60).title, "office: Node 2 goes on alone for now");
+        if (!is_for_people) {
+            assert_string_equal(next_message(60).fixed_title, "office: Node 1 is unreachable");
+        }
+        assert_silence(3600);
+        status.members.at[0].returning = false;
+        status.members.at[0].fresh = true;
+        status.members.at[0].role = "voter";
+        assert_string_equal(next_message(60).title, "office: attic is back"); /* after how long? */
+    }
+}
+
+TEST(a_node_that_waits_for_its_partner_does_not_report_it_yet)
+{
+    load("{'majority': false, 'outage': {'asks_partner': true}}");
+    status.members.n = 2;
+    assert_silence(45);
+    status.outage.asks_partner = false;
+    assert_string_equal(next_message(1).items[0].kind, "no-majority");
+}
+
+TEST(people_hear_of_a_silent_network_only_after_its_lease_time)
+{
+    for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
+        load(
+            "{'network_problems': [{'kind': 'no-link', 'severity': 'warning', 'network': 'lan'}]}");
+        status.members.at[0].fresh = true;
+        status.service.at[0].lease_s = 600;
+        schedule.is_for_people = is_for_people;
+
+        const struct notification n = next_message(is_for_people ? 600 : 120);
+
+        assert_string_equal(n.title, "office: No request from lan has arrived yet");
+        assert_null(strstr(n.text, "no address"));
+    }
+}
+
+TEST(people_get_no_warning_that_only_follows_from_another)
+{
+    for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
+        load("{'disk_nearly_full': true, 'leader': 0}");
+        status.members.at[0].fresh = true;
+        schedule.is_for_people = is_for_people;
+        assert_int_equal(next_message(120).n_items, is_for_people ? 1 : 2);
+    }
+}
+
+/* Returns the text for people of the events 1 to 3, of which the second is the takeover. */
+static const char *sift(const struct marks_peers *peers, uint64_t *ret_last)
+{
+    struct event_rows rows = {
+        .last = 9,
+        .n_total = 3,
+        .list = parse("[{'sequence': 1, 'kind': 'database-rebuilt', 'node': 2},"
+                      " {'sequence': 2, 'kind': 'backup-answering', 'node': 2, 'peer': '1',"
+                      "  'network': 'lan', 'at_ms': 1799999990000},"
+                      " {'sequence': 3, 'kind': 'database-rebuilt', 'node': 3}]"),
+    };
+
+    told_sift(&(struct told_context){ &status, &schedule, peers, &arena }, &rows);
+    *ret_last = rows.last;
+
+    const char *text = message_of_events(&context, rows.list, rows.n_total, false).text;
+
+    json_decref(rows.list);
+    return text;
+}
+
+TEST(people_get_no_event_that_an_alert_has_told)
+{
+    static const char others[] = "Node 2 rebuilt its database.\ngarage rebuilt its database.\n";
+    static struct marks marks = { .node = 3 };
+    struct marks_peers peers = { 2, 0, &marks };
+    uint64_t last = 0;
+
+    load("{}");
+    assert_silence(30);
+    assert_string_equal(sift(&peers, &last), "Node 2 rebuilt its database.\n"); /* it waits */
+    assert_int_equal(last, 1);
+    (void)next_message(90);
+    assert_string_equal(sift(&peers, &last), others);
+    assert_int_equal(last, 3);
+
+    /* A node that has returned knows only the marks of its partner, before and after the end. */
+    lose_partner(true);
+    regain_quorum();
+    status.members.at[0].fresh = true;
+    for (int is_over = 0; is_over < 2; is_over++) {
+        static struct schedule partners;
+
+        if (is_over) {
+            (void)next_message(60);
+        }
+        marks.n = 0;
+        schedule_marks(&schedule, &marks);
+        partners = schedule;
+        schedule.n = 0;
+        peers.n = 1;
+        assert_null(strstr(sift(&peers, &last), "in place of"));
+        assert_int_equal(last, 3);
+        schedule = partners;
+    }
+}
+
+TEST(a_takeover_that_was_too_short_for_an_alert_says_when_it_was)
+{
+    const struct marks_peers peers = { 2, 0, NULL };
+    uint64_t last = 0;
+
+    load("{}");
+    assert_silence(30);
+    status.members.at[0].fresh = true;
+    assert_silence(60);
+    assert_has(
+        sift(&peers, &last), "\n07:59 UTC: Node 2 began to answer in lan in place of attic.");
+    assert_int_equal(last, 9);
+    status.members.at[0].draining = true;
+    assert_null(strstr(sift(&peers, &last), "in place of"));
+}
+
+TEST(a_backup_that_answers_beside_the_main_server_names_the_client)
+{
+    json_t *events = parse("[{'kind': 'backup-answering', 'node': 3, 'main': '1', 'network': 'lan',"
+                           "  'hw_address': '02:00:00:00:00:01', 'name': 'phone'}]");
+
+    load("{}");
+
+    const struct notification n = message_of_events(&context, events, 1, false);
+
+    json_decref(events);
+    assert_string_equal(n.title, "office: garage answered as the backup in lan");
+    assert_has(n.text, "garage answered `phone` in lan as the backup. attic was well, ");
+    assert_string_equal(n.fixed_title, "office: Event backup-answering");
+    assert_string_equal(
+        n.fixed_text, "Node 3 began to answer in lan in place of the first node.\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -467,6 +671,14 @@ int main(void)
         cmocka_unit_test(names_of_clients_are_quoted),
         cmocka_unit_test(a_clock_that_differs_after_another_one_has_its_own_message),
         cmocka_unit_test(only_a_second_fault_of_the_same_node_comes_again),
+        cmocka_unit_test(the_all_clear_has_the_title_of_the_outage),
+        cmocka_unit_test(off_for_now_gives_people_one_message),
+        cmocka_unit_test(a_node_that_waits_for_its_partner_does_not_report_it_yet),
+        cmocka_unit_test(people_hear_of_a_silent_network_only_after_its_lease_time),
+        cmocka_unit_test(people_get_no_warning_that_only_follows_from_another),
+        cmocka_unit_test(people_get_no_event_that_an_alert_has_told),
+        cmocka_unit_test(a_takeover_that_was_too_short_for_an_alert_says_when_it_was),
+        cmocka_unit_test(a_backup_that_answers_beside_the_main_server_names_the_client),
     };
 
     (void)setenv("TZ", "UTC", 1);

@@ -80,6 +80,28 @@ static void add_name(const char *database, json_t *event)
     json_decref(rows);
 }
 
+/* The same for the client that a backup server has answered, of which only the MAC is known. */
+static void add_name_by_mac(const char *database, json_t *event)
+{
+    const char *mac = member_text(event, "hw_address");
+
+    if (strcmp(member_text(event, "kind"), "backup-answering") != 0 || mac[0] == '\0' ||
+        !is_hex(mac)) {
+        return;
+    }
+
+    json_t *rows = query(
+        database,
+        "SELECT coalesce((SELECT label FROM labels WHERE kind = 'hw-address' AND value = '%s'),"
+        " (SELECT max(coalesce(hostname, client_hostname)) FROM leases WHERE hw_address = '%s'))"
+        " AS name",
+        mac,
+        mac);
+
+    (void)json_object_set(event, "name", json_object_get(json_array_get(rows, 0), "name"));
+    json_decref(rows);
+}
+
 bool event_rows_read(
     const char *database, const char *kinds, uint64_t after, struct event_rows *ret_rows)
 {
@@ -125,6 +147,7 @@ bool event_rows_read(
         json_t *event = event_values(json_array_get(list, i));
 
         add_name(database, event);
+        add_name_by_mac(database, event);
         oui_add(event);
         (void)json_array_set_new(list, i, event);
     }

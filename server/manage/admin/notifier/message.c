@@ -17,6 +17,7 @@ enum {
     ALERTS_LISTED = 8, /* further ones are only counted */
     LIST_MAX = 2500,   /* bytes of events, likewise */
     PART_MAX = 160,
+    NEWS_MS = 30000, /* an older event says when it was */
 };
 
 enum wording { FOR_PEOPLE, FIXED };
@@ -84,7 +85,7 @@ static void put_headline(
     } else {
         strbuf_printf(t, "Resolved: %s", title);
     }
-    if (!e->is_inherited) {
+    if (!e->is_inherited && (wording == FIXED || !e->alert.is_start_unknown)) {
         strbuf_printf(t, ", after %s", duration_of(e->seen_ms - e->began_ms, duration));
     }
 }
@@ -100,7 +101,7 @@ static void put_origin(
     const bool is_observer = a->node == 0 || alert_kind_named(a->kind) == ALERT_IS_NO_MAJORITY;
 
     strbuf_printf(t, "%s %s", is_observer ? "Seen by" : "About", host == NULL ? "a node" : host);
-    if (a->since_ms != 0 || !e->is_inherited) {
+    if (a->since_ms != 0 || !(e->is_inherited || a->is_start_unknown)) {
         strbuf_printf(t, ", %ssince ", schedule_is_again(e) ? "again " : "");
         advice_put_time(
             t,
@@ -151,12 +152,34 @@ static const char *text_of_alerts(
     return copy(c, buffer);
 }
 
-struct notification message_of_alerts(
-    const struct message_context *c, const struct schedule_batch *batch)
+/* An alert from before a restart has lost its severity, but its kind has one. */
+static int gravity_of(const struct schedule_item *item)
+{
+    const struct notify_alert *a = &item->entry->alert;
+    const struct alert_spec *spec = alert_spec(alert_kind_named(a->kind));
+
+    return spec->is_emergency ? 2 : spec->is_critical || a->is_critical;
+}
+
+/* Moves the gravest alert of an all-clear to the front, so that it gives the title. */
+static void lead_with_gravest(struct schedule_batch *batch)
+{
+    for (unsigned i = 1; i < batch->n && is_over(&batch->items[0]); i++) {
+        const struct schedule_item first = batch->items[0];
+
+        if (gravity_of(&batch->items[i]) > gravity_of(&first)) {
+            batch->items[0] = batch->items[i];
+            batch->items[i] = first;
+        }
+    }
+}
+
+struct notification message_of_alerts(const struct message_context *c, struct schedule_batch *batch)
 {
     struct notification_item *items = arena_array(c->arena, batch->n, sizeof *items);
     struct notification n = empty_message(c);
 
+    lead_with_gravest(batch);
     n.title = title_of_alerts(c, batch, FOR_PEOPLE);
     n.text = text_of_alerts(c, batch, FOR_PEOPLE);
     n.fixed_title = title_of_alerts(c, batch, FIXED);
@@ -234,6 +257,17 @@ static void put_sentence(struct strbuf *t, json_t *sentence)
     json_decref(sentence);
 }
 
+static void put_time(struct strbuf *t, const struct message_context *c, const json_t *event)
+{
+    const long long at_ms = member_number(event, "at_ms");
+
+    /* A pair stores a takeover only when the main server is back. */
+    if (at_ms != 0 && (c->wall_ms - at_ms >= NEWS_MS || json_object_get(event, "peer") != NULL)) {
+        advice_put_time(t, c->status, at_ms, c->wall_ms);
+        strbuf_printf(t, ": ");
+    }
+}
+
 static void put_event(struct event_list *list, const json_t *event)
 {
     static const struct node_hosts no_names = { .n = 0 };
@@ -289,6 +323,30 @@ static struct notification_item item_of_event(const struct message_context *c, c
     };
 }
 
+/* Returns the title for people if @events are all that the same backup server has answered. */
+static const char *title_of_backup(const struct message_context *c, const json_t *events)
+{
+    const json_t *first = json_array_get(events, 0);
+    const long long node = member_number(first, "node");
+    const bool is_one = json_array_size(events) == 1;
+
+    for (size_t i = 0; i < json_array_size(events); i++) {
+        const json_t *event = json_array_get(events, i);
+
+        if (strcmp(member_text(event, "kind"), "backup-answering") != 0 ||
+            member_number(event, "node") != node) {
+            return NULL;
+        }
+    }
+    return status_print(
+        c->arena,
+        "%s: %s answered as the backup%s%s",
+        c->status->cluster,
+        advice_name_first(c->status, c->arena, node),
+        is_one ? " in " : "",
+        is_one ? member_text(first, "network") : "");
+}
+
 struct notification message_of_events(
     const struct message_context *c, const json_t *events, uint64_t n_total, bool are_clients)
 {
@@ -306,6 +364,7 @@ struct notification message_of_events(
     for (; items != NULL && n_listed < json_array_size(events) && has_room(&list); n_listed++) {
         const json_t *event = json_array_get(events, n_listed);
 
+        put_time(&list.for_people, c, event);
         put_event(&list, event);
         items[n_listed] = item_of_event(c, event);
     }
@@ -320,7 +379,9 @@ struct notification message_of_events(
 
     struct notification n = empty_message(c);
 
-    n.title = n.fixed_title = title_of(c, &title);
+    n.fixed_title = title_of(c, &title);
+    n.title = n_total == json_array_size(events) ? title_of_backup(c, events) : NULL;
+    n.title = n.title == NULL ? n.fixed_title : n.title;
     n.text = text_of_events(c, &list.for_people, n_total - n_listed);
     n.fixed_text = text_of_events(c, &list.fixed, n_total - n_listed);
     n.severity = NOTIFICATION_INFO;

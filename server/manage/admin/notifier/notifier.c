@@ -17,6 +17,7 @@
 #include "server/manage/admin/notifier/message.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/notifier/saved.h"
+#include "server/manage/admin/notifier/told.h"
 #include "server/manage/admin/status/rogues.h"
 #include "server/services/notify/schedule/board.h"
 
@@ -122,6 +123,8 @@ static void open_channel(struct notifier *n, const struct destination *to)
     }
     s->receiver = to->id;
     s->takes_events = to->receiver.also.n > 0;
+    s->is_for_people =
+        to->receiver.kind != RECEIVER_PROGRAM && to->receiver.kind != RECEIVER_WEBHOOK;
     s->now_ms = monotonic_ms();
     saved_read(node_text(n->config.node->data), s, 1);
     n->check_due_ms = 0;
@@ -310,12 +313,13 @@ static void finish_delivery(struct notifier *n, unsigned i)
 }
 
 /* Starts the next message for receiver @i, if one is due. Alerts go before events. */
-static void start_delivery(struct notifier *n, unsigned i, const struct status *status)
+static void start_delivery(
+    struct notifier *n, unsigned i, const struct status *status, const struct marks_peers *peers)
 {
     struct channel *c = &n->channels[i];
     struct schedule *s = &n->schedules[i];
     struct delivery *d = &c->delivery;
-    const struct message_context context = { status, n->link, &d->arena };
+    const struct message_context context = { status, n->link, &d->arena, s->wall_ms };
     struct event_rows events;
 
     arena_reset(&d->arena);
@@ -332,7 +336,12 @@ static void start_delivery(struct notifier *n, unsigned i, const struct status *
         !event_rows_read(
             n->config.database, node_text(d->to.receiver.also), s->events.cursor, &events)) {
         (void)schedule_events_sent(s, s->events.cursor, NULL);
-    } else if (events.list == NULL) {
+        return;
+    }
+    if (s->is_for_people) {
+        told_sift(&(struct told_context){ status, s, peers, &d->arena }, &events);
+    }
+    if (events.list == NULL) {
         (void)schedule_events_sent(s, events.last, NULL);
     } else {
         c->last_event = events.last;
@@ -365,7 +374,7 @@ static void serve_receivers(struct notifier *n, const struct call *call)
             notify_select_alerts(&n->alerts, &n->channels[i].delivery.to.receiver, alerts);
         schedule_update(&n->schedules[i], &in);
         if (!n->channels[i].delivery.is_running) {
-            start_delivery(n, i, status);
+            start_delivery(n, i, status, &in.peers);
         }
     }
 }

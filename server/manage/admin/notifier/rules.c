@@ -18,23 +18,29 @@ static const char *text_of(const char *text)
     return text == NULL ? "" : text;
 }
 
-/* Hashes what identifies an alert on all nodes. It uses the id, not the kind, so that a pool that
- * was nearly full and is full now has one alert that has become critical. */
-static uint32_t key_of(const struct status_alert *a, const struct alert_spec *spec)
+/* It hashes the id, not the kind, so that a pool that was nearly full and is full now has one alert
+ * that has become critical. */
+uint32_t notify_key(enum alert_kind kind, long long node, const char *network, const char *subject)
 {
+    const struct alert_spec *spec = alert_spec(kind);
     const unsigned identity = spec->identity;
-    const char *id = spec->becomes != NULL ? spec->becomes : a->id;
+    const char *id = spec->becomes != NULL ? spec->becomes : spec->id;
     char text[512];
 
     (void)snprintf(
         text,
         sizeof text,
         "%s %lld %s %s",
-        (identity & ALERT_BY_KIND) != 0 ? a->kind : id,
-        (identity & ALERT_ANY_NODE) != 0 ? 0 : a->node,
-        text_of(a->network),
-        (identity & ALERT_ANY_SUBJECT) != 0 ? "" : text_of(a->subject));
+        (identity & ALERT_BY_KIND) != 0 ? spec->kind : id,
+        (identity & ALERT_ANY_NODE) != 0 ? 0 : node,
+        text_of(network),
+        (identity & ALERT_ANY_SUBJECT) != 0 ? "" : text_of(subject));
     return (uint32_t)hash64(bytes_of_text(text), 0);
+}
+
+static uint32_t key_of(const struct status_alert *a)
+{
+    return notify_key(alert_kind_named(a->kind), a->node, a->network, a->subject);
 }
 
 static int64_t delay_of(
@@ -44,7 +50,8 @@ static int64_t delay_of(
     bool has_left = member != NULL && (member->leaving || member->draining);
 
     if (delay == ALERT_DELAY_NO_QUORUM) {
-        return NOTIFY_NO_QUORUM_MS;
+        /* The partner may be serving everybody behind a port that does not forward yet. */
+        return status->outage.asks_partner ? NOTIFY_WARNING_MS : NOTIFY_NO_QUORUM_MS;
     }
     if (delay == ALERT_DELAY_SETUP) {
         return NOTIFY_SETUP_MS;
@@ -53,6 +60,42 @@ static int64_t delay_of(
         return NOTIFY_PLANNED_MS;
     }
     return a->is_critical ? NOTIFY_CRITICAL_MS : NOTIFY_WARNING_MS;
+}
+
+/* Returns by when each client of @network must have asked: its lease time, within limits. */
+static int64_t lease_ms_of(const struct status *status, const char *network)
+{
+    int64_t ms = NOTIFY_WARNING_MS;
+
+    for (unsigned i = 0; i < status->service.n; i++) {
+        const struct status_service *s = &status->service.at[i];
+
+        if (strcmp(s->network, network) == 0 && s->lease_s * 1000 > ms) {
+            ms = s->lease_s * 1000;
+        }
+    }
+    return ms < NOTIFY_UNHEARD_MAX_MS ? ms : NOTIFY_UNHEARD_MAX_MS;
+}
+
+static void set_for_people(
+    const struct status *status, const struct status_alert *a, struct notify_alert *ret)
+{
+    const enum alert_kind kind = alert_kind_named(a->kind);
+    const struct status_member *member = status_member_of(status, a->node);
+
+    if (a->follows >= 0) {
+        const struct status_alert *cause = &status->alerts.at[a->follows];
+
+        ret->cause = key_of(cause);
+        ret->adds_nothing = !ret->is_critical && !alert_spec(kind)->keeps_effect &&
+                            strcmp(cause->kind, a->kind) != 0;
+    }
+    if (kind == ALERT_IS_NODE_SILENT && pair_is_alone_for_now(status)) {
+        ret->cause = notify_key(ALERT_IS_NO_MAJORITY, 0, NULL, NULL);
+        ret->is_in_end_of_cause = true;
+    }
+    ret->is_start_unknown = kind == ALERT_IS_NODE_SILENT && member != NULL && member->age_ms < 0;
+    ret->people_delay_ms = kind == ALERT_IS_NO_LINK ? lease_ms_of(status, ret->network) : 0;
 }
 
 void notify_convert(
@@ -65,7 +108,7 @@ void notify_convert(
     struct instant since;
 
     *ret = (struct notify_alert){
-        .key = key_of(a, spec),
+        .key = key_of(a),
         .is_critical = strcmp(a->severity, "critical") == 0,
         .is_inhibited = spec->needs_quorum && !status->majority,
         .node = a->node < 0 ? 0 : (uint32_t)a->node,
@@ -84,6 +127,7 @@ void notify_convert(
     if (a->since != NULL && values_parse_time(a->since, &since)) {
         ret->since_ms = since.ms;
     }
+    set_for_people(status, a, ret);
 }
 
 void notify_find_alerts(

@@ -2,6 +2,7 @@
 #define SERVER_ADMIN_NOTIFIER_RULES_H
 
 #include "server/manage/admin/common/phrase.h"
+#include "server/manage/admin/status/alert_spec.h"
 #include "server/manage/admin/status/status.h"
 #include "server/services/notify/schedule/schedule.h"
 
@@ -13,12 +14,16 @@ enum {
     NOTIFY_WARNING_MS = 120000,
     NOTIFY_PLANNED_MS = 600000, /* for what maintenance causes, such as a stopped node */
     NOTIFY_SETUP_MS = 3600000,
+    NOTIFY_UNHEARD_MAX_MS = 604800000, /* for a network without requests, whose leases are longer */
 };
 
 struct notify_alerts {
     unsigned n;
     struct notify_alert at[SCHEDULE_ALERTS_MAX];
 };
+
+/* Returns what identifies an alert on all nodes. The arguments are members of its status_alert. */
+uint32_t notify_key(enum alert_kind kind, long long node, const char *network, const char *subject);
 
 /* Copies what a message needs of @a, an alert of @status at the wall-clock time @now. */
 void notify_convert(

@@ -225,6 +225,11 @@ static struct status_service service_of(
         .nodes.at = arena_array(arena, status->members.n + 1, sizeof *s.nodes.at),
     };
 
+    for (unsigned i = 0; i < network->n_subnets; i++) {
+        const long long lease_s = network->subnets[i].times.default_.value;
+
+        s.lease_s = lease_s > s.lease_s ? lease_s : s.lease_s;
+    }
     if (!s.ipv4 && !ip6_is_any(network->ipv6.service_address)) {
         s.service_address =
             status_print(arena, "%s", ip6_format(network->ipv6.service_address, text));

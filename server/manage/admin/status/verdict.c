@@ -187,7 +187,7 @@ static const char *news_of(struct status *status, struct arena *arena)
         return takeover_by(status, arena, status->node);
     }
     if (n == 1 && no_link != NULL && no_link->follows < 0) {
-        return "Not all networks are served yet";
+        return "Not all networks have been heard yet";
     }
     return n == 0 ? NULL
                   : status_print(arena, "%u %s you", n, n == 1 ? "thing needs" : "things need");

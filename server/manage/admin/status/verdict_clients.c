@@ -183,6 +183,16 @@ static unsigned count_answered(const struct group groups[STATES])
            groups[IGNORED].networks.n;
 }
 
+static bool awaits_relay(const struct status *status)
+{
+    for (unsigned i = 0; i < status->service.n; i++) {
+        if (status->service.at[i].awaits_relay) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void put_groups(
     struct strbuf *t,
     const struct status *status,
@@ -195,7 +205,10 @@ static void put_groups(
                has_unseen = groups[UNSEEN].networks.n > 0;
 
     if (status->majority && count_answered(groups) == 0) {
-        strbuf_printf(t, "No client gets an address.");
+        strbuf_printf(
+            t,
+            !has_gap && awaits_relay(status) ? "No client's request has arrived yet."
+                                             : "No client gets an address.");
     } else if (has_gap) {
         put_unserved(t, status, arena, &groups[UNSERVED]);
     } else if (status->majority && has_served) {

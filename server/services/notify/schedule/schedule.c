@@ -17,6 +17,8 @@
  *   back" in between. The latest message names the host to bring back.
  * - Messages with events are 30 seconds apart, which doubles up to 15 minutes while more events
  *   arrive. Each lists 20 events, and counts the rest.
+ * - For people, an event of a node's failure waits until it is clear whether an alert tells that
+ *   failure. Later events wait behind it.
  * - A delivery times out after 30 seconds by HTTP, and after a minute by a program. Mail has 30
  *   seconds to connect, 5 minutes for a reply, and 10 for the last one.
  * - If a node fails to deliver a message, the next node tries 30 seconds later.
@@ -130,6 +132,15 @@ static void forget_old(struct schedule *s)
     }
 }
 
+/* Counters follow the wall clock, so that a message from a partitioned node, which could not adopt
+ * the latest counter, still supersedes older ones. */
+static uint64_t next_counter(const struct schedule_entry *e, enum known known, int64_t wall_ms)
+{
+    uint64_t by_count = e->counter / KNOWN_STATES + 1, by_clock = (uint64_t)wall_ms / 1000;
+
+    return (by_count > by_clock ? by_count : by_clock) * KNOWN_STATES + known;
+}
+
 /* Takes note of a delivery by any node. */
 static void adopt(struct schedule *s, struct schedule_entry *e, uint64_t counter)
 {
@@ -176,13 +187,14 @@ void schedule_restore(struct schedule *s, const struct notify_alert *alert, uint
 static void observe(struct schedule *s, const struct notify_alert *alert, int64_t step_ms)
 {
     struct schedule_entry *e = find(s, alert->key);
+    const bool is_inhibited = alert->is_inhibited || (s->is_for_people && alert->adds_nothing);
 
     e = e == NULL ? add(s) : e;
     if (e == NULL) {
         return;
     }
     if (e->is_firing || needs_end(e)) {
-        e->present_ms += alert->is_inhibited ? 0 : step_ms;
+        e->present_ms += is_inhibited ? 0 : step_ms;
     } else {
         e->began_ms = s->now_ms;
         e->present_ms = 0;
@@ -192,6 +204,10 @@ static void observe(struct schedule *s, const struct notify_alert *alert, int64_
         e->repeats.next_ms = 0;
     }
     e->alert = *alert;
+    e->alert.is_inhibited = is_inhibited;
+    if (s->is_for_people && alert->people_delay_ms > 0) {
+        e->alert.delay_ms = alert->people_delay_ms;
+    }
     e->seen_ms = s->now_ms;
     e->is_present = e->is_firing = true;
 }
@@ -242,6 +258,26 @@ static void watch_message(const struct schedule *s, struct schedule_entry *e, in
     }
 }
 
+/* Counts what people learn from the end of the cause of @e as delivered. */
+static void follow_cause(struct schedule *s, struct schedule_entry *e)
+{
+    const struct schedule_entry *cause = e->alert.cause == 0 ? NULL : find(s, e->alert.cause);
+
+    if (cause == NULL || cause->is_present || cause->counter == 0) {
+        return;
+    }
+    if (e->alert.is_in_end_of_cause) {
+        if (e->is_present && !schedule_is_open(e) && !schedule_is_open(cause) &&
+            cause->counted_ms >= e->began_ms) {
+            adopt(s, e, next_counter(e, KNOWN_WARNING, s->wall_ms));
+        }
+    } else if (
+        !e->is_firing && !e->peers.is_firing && schedule_is_open(e) &&
+        cause->seen_ms - e->seen_ms < SCHEDULE_CLEAR_MS) {
+        adopt(s, e, next_counter(e, KNOWN_NOTHING, s->wall_ms));
+    }
+}
+
 static void update_entry(
     struct schedule *s, struct schedule_entry *e, const struct schedule_input *in, int64_t step_ms)
 {
@@ -254,6 +290,9 @@ static void update_entry(
 
     e->peers = peers;
     adopt(s, e, peers.counter);
+    if (s->is_for_people) {
+        follow_cause(s, e);
+    }
     watch_gap(e, in->is_current, step_ms);
     watch_message(s, e, step_ms);
     if (e->is_firing) {
@@ -317,6 +356,25 @@ void schedule_update(struct schedule *s, const struct schedule_input *in)
     }
 }
 
+enum schedule_told schedule_told(
+    const struct schedule *s, const struct marks_peers *peers, uint32_t key, int64_t at_ms)
+{
+    struct marks_summary all = marks_find(peers, s->receiver ^ key, MARK_READY);
+
+    for (const struct schedule_entry *e = s->entries; e < s->entries + s->n; e++) {
+        if (e->alert.key == key) {
+            all.is_firing |= e->is_firing || e->is_missed;
+            all.counter = e->counter > all.counter ? e->counter : all.counter;
+        }
+    }
+    /* A counter has the time of its message. */
+    if (known_of(all.counter) != KNOWN_NOTHING ||
+        (int64_t)(all.counter / KNOWN_STATES) * 1000 >= at_ms) {
+        return TOLD_ALREADY;
+    }
+    return all.is_firing ? TOLD_PERHAPS : TOLD_NOT;
+}
+
 bool schedule_is_idle(const struct schedule *s)
 {
     for (unsigned i = 0; i < s->n; i++) {
@@ -347,15 +405,6 @@ static enum schedule_news news_to_send(const struct schedule *s, const struct sc
                    marks_is_own_turn(&e->peers, 0, s->wall_ms)
                ? news_of_firing(s, e, ahead_ms < SCHEDULE_BATCH_MS ? ahead_ms : SCHEDULE_BATCH_MS)
                : NEWS_NONE;
-}
-
-/* Counters follow the wall clock, so that a message from a partitioned node, which could not adopt
- * the latest counter, still supersedes older ones. */
-static uint64_t next_counter(const struct schedule_entry *e, enum known known, int64_t wall_ms)
-{
-    uint64_t by_count = e->counter / KNOWN_STATES + 1, by_clock = (uint64_t)wall_ms / 1000;
-
-    return (by_count > by_clock ? by_count : by_clock) * KNOWN_STATES + known;
 }
 
 /* Adds the news after which the receiver knows @known. */

@@ -14,6 +14,10 @@
  * An alert whose end was not sent is news again if the last message no longer describes it: it is
  * about another node now, or it has been away and is back to stay.
  *
+ * People get one message for a failure, and one for its end. So an alert that follows from another
+ * is sent to them only if it says more about the clients, and ends silently with its cause. Programs
+ * and webhooks get every alert.
+ *
  * Each second, call schedule_update(), and then schedule_next() unless a delivery is in progress.
  */
 enum {
@@ -45,6 +49,13 @@ struct notify_alert {
     char step[600];                           /* the first one */
     int64_t found_ms;                         /* wall time of the status that had it */
     int64_t since_ms; /* wall time of its start; 0: the status does not say */
+
+    /* For people alone */
+    uint32_t cause;          /* the key of the alert from which it follows; 0: none */
+    bool adds_nothing;       /* to the message of its cause */
+    bool is_in_end_of_cause; /* the message with the end of its cause tells it */
+    bool is_start_unknown;   /* it may be much older than this node's process */
+    int64_t people_delay_ms; /* 0: `delay_ms` */
 };
 
 enum schedule_news {
@@ -89,10 +100,10 @@ struct schedule_events {
     struct marks_summary peers;
 };
 
-/* Set `receiver` and `takes_events`, and zero the rest. */
+/* Set `receiver`, `takes_events` and `is_for_people`, and zero the rest. */
 struct schedule {
     uint32_t receiver; /* a hash that is the same on all nodes that have this receiver */
-    bool takes_events;
+    bool takes_events, is_for_people;
     bool has_changed; /* what the receiver knows has changed; for the caller to reset */
     int64_t now_ms, wall_ms;
     struct pace pace;
@@ -143,6 +154,13 @@ bool schedule_wants_events(const struct schedule *s);
 /* Records the result of sending the events up to @sequence. @r is NULL if none of them was for this
  * receiver. Returns true if it gives them up. */
 bool schedule_events_sent(struct schedule *s, uint64_t sequence, const struct outbound_result *r);
+
+enum schedule_told { TOLD_NOT, TOLD_PERHAPS, TOLD_ALREADY };
+
+/* Returns whether any node has told the receiver of an alert with @key that lasted until the wall
+ * time @at_ms or longer, or may yet do so. */
+enum schedule_told schedule_told(
+    const struct schedule *s, const struct marks_peers *peers, uint32_t key, int64_t at_ms);
 
 /* Returns true if nothing waits for delivery. */
 bool schedule_is_idle(const struct schedule *s);

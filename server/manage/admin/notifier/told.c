@@ -1,0 +1,125 @@
+#include "server/manage/admin/notifier/told.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/manage/admin/notifier/rules.h"
+#include "server/manage/admin/status/advice.h"
+#include "server/services/json/member.h"
+
+enum { LEASE_MS = 3000 }; /* by then, a client that got an offer has a lease, and so a name */
+
+/* The fields of an event are texts, and its columns are numbers. */
+static long long number_of(const json_t *event, const char *key)
+{
+    const json_t *value = json_object_get(event, key);
+
+    return json_is_string(value) ? strtoll(json_string_value(value), NULL, 10)
+                                 : json_integer_value(value);
+}
+
+static bool is_kind(const json_t *event, const char *kind)
+{
+    return strcmp(member_text(event, "kind"), kind) == 0;
+}
+
+/* Returns the node whose failure or return @event reports, or 0. */
+static long long failed_node_of(const json_t *event)
+{
+    if (is_kind(event, "quorum-lost") || is_kind(event, "quorum-regained")) {
+        return number_of(event, "node");
+    }
+    return is_kind(event, "peer-down") || is_kind(event, "peer-up") ||
+                   is_kind(event, "backup-answering") || is_kind(event, "backup-quiet")
+               ? number_of(event, "peer")
+               : 0;
+}
+
+/* Returns whether @a says why @node, which runs, leaves the clients of @network to a backup. */
+static bool is_reason(const struct notify_alert *a, long long node, const char *network)
+{
+    static const enum alert_kind kinds[] = {
+        ALERT_IS_NODE_BEHIND,     ALERT_IS_NODE_STALLED,     ALERT_IS_DISK_NEARLY_FULL,
+        ALERT_IS_DISK_HANGS,      ALERT_IS_NO_INTERFACE,     ALERT_IS_LINK_DOWN,
+        ALERT_IS_LINK_CLOSED,     ALERT_IS_LINK_MISPLACED,   ALERT_IS_LINK_FILTERED,
+        ALERT_IS_CLIENTS_UNHEARD, ALERT_IS_REQUESTS_BLOCKED,
+    };
+
+    bool is_listed = false;
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
+        is_listed |= strcmp(alert_spec(kinds[i])->kind, a->kind) == 0;
+    }
+    return is_listed && a->node == node && network[0] != '\0' &&
+           (a->network[0] == '\0' || strcmp(a->network, network) == 0);
+}
+
+static enum schedule_told better_of(
+    enum schedule_told so_far, const struct told_context *c, uint32_t key, const json_t *event)
+{
+    const enum schedule_told told =
+        schedule_told(c->schedule, c->peers, key, number_of(event, "at_ms"));
+
+    return told > so_far ? told : so_far;
+}
+
+/* The two alerts of an outage are looked up by their keys: the node that has returned sends the
+ * events, but has never had those alerts. */
+static enum schedule_told told_of(const struct told_context *c, const json_t *event)
+{
+    const long long node = failed_node_of(event);
+    const struct status_member *m = status_member_of(c->status, node);
+    const char *network = member_text(event, "network");
+
+    if (is_kind(event, "backup-answering") &&
+        llabs(c->schedule->wall_ms - number_of(event, "at_ms")) < LEASE_MS) {
+        return TOLD_PERHAPS;
+    }
+    if (m == NULL) {
+        return TOLD_NOT;
+    }
+    if (m->draining && network[0] != '\0') { /* an operator has paused it */
+        return TOLD_ALREADY;
+    }
+
+    const char *address = advice_address(c->arena, m->address);
+    enum schedule_told told =
+        better_of(TOLD_NOT, c, notify_key(ALERT_IS_NO_MAJORITY, node, NULL, NULL), event);
+
+    told = better_of(told, c, notify_key(ALERT_IS_NODE_SILENT, node, NULL, address), event);
+    for (unsigned i = 0; i < c->schedule->n; i++) {
+        const struct notify_alert *a = &c->schedule->entries[i].alert;
+
+        told = is_reason(a, node, network) ? better_of(told, c, a->key, event) : told;
+    }
+    return told;
+}
+
+void told_sift(const struct told_context *c, struct event_rows *rows)
+{
+    json_t *kept = json_array();
+    struct event_rows rest = { .are_clients = true };
+
+    for (size_t i = 0; i < json_array_size(rows->list); i++) {
+        json_t *event = json_array_get(rows->list, i);
+        const enum schedule_told told = told_of(c, event);
+        const bool is_client = is_kind(event, "new-client");
+
+        rest.last = (uint64_t)number_of(event, "sequence") - (told == TOLD_PERHAPS);
+        if (told == TOLD_PERHAPS) {
+            break;
+        }
+        if (told == TOLD_NOT) {
+            (void)json_array_append(kept, event);
+            rest.n_total += 1 + (is_client ? (uint64_t)number_of(event, "suppressed") : 0);
+            rest.are_clients &= is_client;
+        }
+    }
+    if (json_array_size(kept) < json_array_size(rows->list)) { /* else the unlisted ones count */
+        rest.list = rest.n_total == 0 ? NULL : json_incref(kept);
+        json_decref(rows->list);
+        *rows = rest;
+    }
+    json_decref(kept);
+}
