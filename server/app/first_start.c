@@ -1,6 +1,7 @@
 #include "server/app/first_start.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,9 +51,22 @@ enum { VARIABLE_MAX = 192 };
 static long start_pause_ms = START_AGAIN_MIN_MS; /* before the next start that nobody asks for */
 static int64_t waits_until_ms;                   /* as in failed_start_waits(); 0 after damage */
 
+/* Returns whether the file system has stopped all writes after an error. Newer kernels do not mark
+ * it as read-only then, so access() succeeds. This writes nothing. */
+static bool has_stopped_writes(void)
+{
+    const int fd = open(NODE_HOME_DATA "/identity", O_WRONLY | O_CLOEXEC | O_NONBLOCK);
+
+    if (fd < 0) {
+        return errno == EROFS;
+    }
+    (void)close(fd);
+    return false;
+}
+
 enum trouble first_start_check_disk(void)
 {
-    if (access(NODE_HOME_DATA, W_OK) != 0 && errno != ENOENT) {
+    if ((access(NODE_HOME_DATA, W_OK) != 0 && errno != ENOENT) || has_stopped_writes()) {
         return TROUBLE_READ_ONLY;
     }
     return disk_free_bytes(NODE_HOME_DATA) < disk_budget_of(0).reserve / 2 ? TROUBLE_DISK_FULL

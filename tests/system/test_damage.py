@@ -82,6 +82,17 @@ def test_a_read_only_disk_has_a_page_even_without_the_key_for_it(sites):
     assert site.trial(site.nodes[1], "config/web.key", "cut", random.Random(1), "read-only") == "serves"
 
 
+def test_a_disk_that_has_stopped_after_an_error_is_named():
+    """Newer kernels leave such a mount marked as writable."""
+    with Site(LEASEHOLD, nodes=1) as site:
+        site.mount_disks()
+        site.begin()
+        node = site.nodes[1]
+        node.kill()
+        run("mount", "-o", "remount,abort", data(node))
+        site.names_disk(node, "read-only")
+
+
 def test_a_failed_start_exits_and_the_repeated_one_waits_at_a_page_whose_link_lasts(sites, monkeypatch):
     """systemd is told that the node is ready only once it serves. The tries go on while a visitor reads the page."""
     site = sites(1)
