@@ -199,6 +199,15 @@ def test_an_export_that_is_not_read_keeps_nobody_waiting_and_fails_if_it_is_kill
     assert code == 3 and "the result is incomplete: it broke off" in said
 
 
+def test_a_query_that_the_kernel_ends_does_not_blame_the_database(cluster):
+    node = cluster.nodes[1]
+    with export(node, f"{ONES}) select count(*) from r") as endless:
+        child, = wait_for(lambda: children(node))
+        os.kill(int(child), signal.SIGKILL)
+        code, _, said = outcome(endless)
+    assert code == 1 and "lack of memory" in said and "database" not in said, said
+
+
 def test_an_export_ends_with_its_reader(cluster):
     node = cluster.nodes[1]
     with export(node, f"{ONES}) select count(*) from r") as endless:

@@ -39,6 +39,13 @@ static void answer_failure(struct http_answer *answer, int outcome, const char *
             limit_ms < SQL_EXPORT_MS
                 ? "without --limit, leasehold sql into a pipe or a file gets a minute"
                 : "ask for less at a time");
+    } else if (outcome == SQL_PROCESS_FAILED) {
+        http_problem(
+            answer,
+            MHD_HTTP_INTERNAL_SERVER_ERROR,
+            "the query's process has ended without a result, perhaps for lack of memory; "
+            "event=no-question in the node's log says how",
+            NULL);
     } else {
         handler_query_error(answer, outcome, error);
     }

@@ -71,7 +71,7 @@ int sql_process_wait(
         return QUERY_TOO_LONG;
     default:
         log_warning("no-question", "reason=\"%s\"", why);
-        return ERR_IO;
+        return SQL_PROCESS_FAILED;
     }
 }
 

@@ -28,7 +28,7 @@ struct sql_process_request *sql_process_request_new(
     const char *database, const char *sql, const struct query_limits *limits, size_t *ret_n);
 
 /* Runs the child on @input until it ends, for about @ms at most. Returns 0, QUERY_TOO_LONG if it
- * was killed for that or by the configuration's stop_fd, or ERR_IO. */
+ * was killed for that or by the configuration's stop_fd, or SQL_PROCESS_FAILED. */
 int sql_process_wait(
     const struct sql_process_config *config, struct bytes input, unsigned ms, int output_fd);
 
