@@ -425,6 +425,23 @@ TEST(the_last_node_hosts_the_dead_one_and_the_relays_that_miss_it)
     assert_non_null(strstr(status.verdict.clients, "Failover has not been seen yet for branch."));
 }
 
+TEST(a_network_that_only_one_router_relays_is_not_said_to_fail_over)
+{
+    service[1].only_relay = "10.0.2.251";
+    assert_string_equal(judge()->headline, "Some clients depend on one router");
+    assert_non_null(strstr(status.verdict.outlook, " But only one router relays branch."));
+    assert_string_equal(status.verdict.failover, "no");
+    assert_string_equal(status.verdict.tone, "calm");
+    start_alone();
+    assert_string_equal(judge()->clients, "All clients are served.");
+    service[1].relay_may_be_down = true;
+    assert_string_equal(
+        judge()->clients,
+        "Clients in branch get no address if their only relay is down too. Others are served.");
+    assert_string_equal(status.verdict.tone, "warning");
+    assert_true(turns[1][0].doubtful);
+}
+
 TEST(a_fault_in_the_last_of_many_networks_is_listed_first)
 {
     static struct status_service many[1000];
@@ -845,6 +862,7 @@ int main(void)
         CASE(a_network_is_served_until_its_last_subnet_is_full),
         CASE(each_family_needs_its_own_evidence),
         CASE(the_last_node_hosts_the_dead_one_and_the_relays_that_miss_it),
+        CASE(a_network_that_only_one_router_relays_is_not_said_to_fail_over),
         CASE(a_fault_in_the_last_of_many_networks_is_listed_first),
         CASE(a_sound_cluster_is_well),
         CASE(an_alert_follows_from_its_first_cause_and_only_causes_are_counted),

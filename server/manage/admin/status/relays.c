@@ -119,6 +119,63 @@ unsigned relays_count_reached(const struct status *status, const struct status_p
     return n;
 }
 
+/* ---- Networks with one relay */
+
+/* If @p has reached both servers, both routers were up, and a second relay would have been seen. */
+static bool has_reached_both(
+    const struct evidence *e, const struct path *p, const struct status_service *s)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < s->nodes.n; i++) {
+        const enum seen seen = evidence_seen(e, p, (uint32_t)s->nodes.at[i].node);
+
+        n += strcmp(reached_by(seen), ANSWER_YES) == 0;
+    }
+    return s->nodes.n == 2 && n == 2;
+}
+
+/* Returns whether a server of @s is unreachable, and @p has been silent since. */
+static bool may_be_down(
+    const struct status *status,
+    const struct status_service *s,
+    const struct path *p,
+    struct instant now)
+{
+    for (unsigned i = 0; i < s->nodes.n; i++) {
+        const struct status_member *m = status_member_of(status, s->nodes.at[i].node);
+
+        if (!m->self && !m->fresh &&
+            (p->source == 0 ||
+             (m->age_ms >= 0 && now.ms - p->received_at.ms + COPY_MS > m->age_ms))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void relays_collect_lone(
+    const struct admin_sources *sources, struct arena *arena, struct status *status)
+{
+    const struct evidence *e = exchanges_evidence(sources->exchanges);
+    const struct path *p = NULL;
+    bool has_two = false;
+
+    for (unsigned i = 0; i < status->service.n && !has_two && !arena->is_exhausted; i++) {
+        has_two = evidence_count_relays(e, bytes_of_text(status->service.at[i].network), &p) > 1;
+    }
+    for (unsigned i = 0; i < status->service.n && has_two; i++) {
+        struct status_service *s = &status->service.at[i];
+
+        if (s->relayed && !s->transit &&
+            evidence_count_relays(e, bytes_of_text(s->network), &p) == 1 &&
+            has_reached_both(e, p, s)) {
+            s->only_relay = text_of(arena, p->key.relay);
+            s->relay_may_be_down = may_be_down(status, s, p, exchanges_now(sources->exchanges));
+        }
+    }
+}
+
 /* ---- Refused relays */
 
 /* The sum of the reports about one. Times are monotonic. */

@@ -13,6 +13,15 @@
 void relays_add(
     struct status_service *s, struct arena *arena, const struct evidence *e, const struct path *p);
 
+/*
+ * Sets `only_relay` and `relay_may_be_down` in `service`. Loop thread only.
+ *
+ * Two servers often run on the two routers that relay to them, so a server's failure takes a relay
+ * along. Which one is unknown. A site whose networks all have one relay is built otherwise.
+ */
+void relays_collect_lone(
+    const struct admin_sources *sources, struct arena *arena, struct status *status);
+
 /* Fills in `refused_relays`, and adds them to their networks in `service`. Loop thread only. */
 void relays_collect_refused(
     const struct admin_sources *sources, struct arena *arena, struct status *status);

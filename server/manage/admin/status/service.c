@@ -273,7 +273,7 @@ void service_collect(
 
 static bool has_problem(const struct status_service *s)
 {
-    bool has_one = s->servers == 0;
+    bool has_one = s->servers == 0 || s->only_relay != NULL;
 
     for (unsigned i = 0; i < s->nodes.n; i++) {
         has_one |= s->nodes.at[i].misses_clients || s->nodes.at[i].doubtful;

@@ -628,6 +628,7 @@ static void collect_findings(const struct collector *l)
         l->status->n_waiting_blocked +=
             is_waiting && list.at[i].reason == reason_spec(REASON_BLOCKED);
     }
+    relays_collect_lone(l->sources, l->arena, l->status);
     relays_collect_refused(l->sources, l->arena, l->status);
     waits_collect(l->sources, l->arena, l->status);
     rogues_collect(l->sources, &list, l->arena, l->status);

@@ -116,6 +116,16 @@ static bool keeps_spares(const struct status *status, const char *network)
     return false;
 }
 
+static bool has_lone_relay(const struct status *status)
+{
+    for (unsigned i = 0; i < status->service.n; i++) {
+        if (status->service.at[i].only_relay != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the headline while all nodes serve. Spare addresses that the settings ask for are
  * missing for a moment after a start, which is no news. */
 static const char *calm_headline(const struct status *status, bool are_seen)
@@ -137,6 +147,8 @@ static const char *calm_headline(const struct status *status, bool are_seen)
 static enum verdict_service service_of(
     const struct status *status, const struct clients_verdict *clients, struct instant now)
 {
+    const enum verdict_service at_best = clients->may_have_gap ? VERDICT_MAY_FAIL : VERDICT_SERVES;
+
     if (status->fenced || status->stands_back) {
         return VERDICT_FAILS;
     }
@@ -144,10 +156,9 @@ static enum verdict_service service_of(
         return VERDICT_WAITS;
     }
     if (!status->majority) {
-        return !clients->has_gap && outage_is_harmless(status, now) ? VERDICT_SERVES
-                                                                    : VERDICT_FAILS;
+        return !clients->has_gap && outage_is_harmless(status, now) ? at_best : VERDICT_FAILS;
     }
-    return clients->has_gap ? VERDICT_FAILS : clients->are_served ? VERDICT_SERVES : VERDICT_WAITS;
+    return clients->has_gap ? VERDICT_FAILS : clients->are_served ? at_best : VERDICT_WAITS;
 }
 
 static const struct status_alert *alert_of(const struct status *status, enum alert_kind kind)
@@ -218,15 +229,19 @@ void verdict_conclude(struct status *status, struct arena *arena, struct instant
     complete_effects(status, clients.are_served);
     list_refused(status, arena);
     outage_list_times(status, arena, now);
-    verdict_set_tones(status, service_of(status, &clients, now), all_answer && !depends_on_one);
+    verdict_set_tones(
+        status,
+        service_of(status, &clients, now),
+        all_answer && !depends_on_one && !has_lone_relay(status));
 
     const char *news = news_of(status, arena);
 
-    v->headline = news != NULL          ? news
-                  : !all_answer         ? v->answering
-                  : !clients.are_served ? "Some clients are not served"
-                  : depends_on_one      ? "Some clients depend on one node"
-                                        : calm_headline(status, clients.are_seen);
+    v->headline = news != NULL             ? news
+                  : !all_answer            ? v->answering
+                  : !clients.are_served    ? "Some clients are not served"
+                  : depends_on_one         ? "Some clients depend on one node"
+                  : has_lone_relay(status) ? "Some clients depend on one router"
+                                           : calm_headline(status, clients.are_seen);
 }
 
 void verdict_judge(struct status *status, struct arena *arena, struct instant now)

@@ -86,7 +86,7 @@ static void put_failover(struct strbuf *t, const struct status *status)
 
 /* ---- Which networks are served */
 
-enum state { SERVED, UNSEEN, UNSURE, IGNORED, UNSERVED, STATES };
+enum state { SERVED, UNSEEN, UNSURE, RELAY_SILENT, IGNORED, UNSERVED, STATES };
 
 /* The networks that have a family in one state. */
 struct group {
@@ -112,6 +112,9 @@ static enum state state_of(
     }
     if (!verdict_is_answered(s, family)) {
         return UNSERVED;
+    }
+    if (s->relay_may_be_down) {
+        return RELAY_SILENT;
     }
     if (is_ignored && !is_accepted) {
         return IGNORED;
@@ -180,7 +183,7 @@ static void put_served(struct strbuf *t, const struct status *status, const stru
 static unsigned count_answered(const struct group groups[STATES])
 {
     return groups[SERVED].networks.n + groups[UNSEEN].networks.n + groups[UNSURE].networks.n +
-           groups[IGNORED].networks.n;
+           groups[RELAY_SILENT].networks.n + groups[IGNORED].networks.n;
 }
 
 static bool awaits_relay(const struct status *status)
@@ -193,6 +196,25 @@ static bool awaits_relay(const struct status *status)
     return false;
 }
 
+static void put_doubts(struct strbuf *t, const struct group groups[STATES])
+{
+    if (groups[IGNORED].networks.n > 0) {
+        strbuf_separate(t, " ");
+        strbuf_printf(t, "Several %sclients in ", family_of(&groups[IGNORED]));
+        verdict_put_networks(t, &groups[IGNORED].networks);
+        strbuf_printf(t, " have accepted no offer.");
+    }
+    if (groups[UNSEEN].networks.n > 0) {
+        put_unseen(t, &groups[UNSEEN]);
+    }
+    if (groups[UNSURE].networks.n > 0) {
+        strbuf_separate(t, " ");
+        strbuf_printf(t, "Failover has not been seen yet for ");
+        verdict_put_networks(t, &groups[UNSURE].networks);
+        strbuf_printf(t, ".");
+    }
+}
+
 static void put_groups(
     struct strbuf *t,
     const struct status *status,
@@ -201,8 +223,7 @@ static void put_groups(
     struct instant now)
 {
     const bool has_gap = groups[UNSERVED].networks.n > 0;
-    const bool has_served = groups[SERVED].networks.n > 0,
-               has_unseen = groups[UNSEEN].networks.n > 0;
+    const bool has_served = groups[SERVED].networks.n > 0;
 
     if (status->majority && count_answered(groups) == 0) {
         strbuf_printf(
@@ -214,35 +235,27 @@ static void put_groups(
     } else if (status->majority && has_served) {
         put_served(t, status, &groups[SERVED]);
     }
+    if (groups[RELAY_SILENT].networks.n > 0) {
+        strbuf_separate(t, " ");
+        strbuf_printf(t, "Clients in ");
+        verdict_put_networks(t, &groups[RELAY_SILENT].networks);
+        strbuf_printf(t, " get no address if their only relay is down too.");
+    }
     if (!status->majority && (has_served || !has_gap)) {
         const bool is_sure =
             count_answered(groups) == groups[SERVED].networks.n && status->refused_relays.n == 0;
         const char *forecast = outage_sentence(
             status,
             arena,
-            has_gap   ? OUTAGE_HAS_GAP
-            : is_sure ? OUTAGE_REACHES_ALL
-                      : OUTAGE_IS_UNSURE,
+            has_gap || groups[RELAY_SILENT].networks.n > 0 ? OUTAGE_HAS_GAP
+            : is_sure                                      ? OUTAGE_REACHES_ALL
+                                                           : OUTAGE_IS_UNSURE,
             now);
 
         strbuf_separate(t, " ");
         strbuf_printf(t, "%s", forecast == NULL ? "" : forecast);
     }
-    if (groups[IGNORED].networks.n > 0) {
-        strbuf_separate(t, " ");
-        strbuf_printf(t, "Several %sclients in ", family_of(&groups[IGNORED]));
-        verdict_put_networks(t, &groups[IGNORED].networks);
-        strbuf_printf(t, " have accepted no offer.");
-    }
-    if (has_unseen) {
-        put_unseen(t, &groups[UNSEEN]);
-    }
-    if (groups[UNSURE].networks.n > 0) {
-        strbuf_separate(t, " ");
-        strbuf_printf(t, "Failover has not been seen yet for ");
-        verdict_put_networks(t, &groups[UNSURE].networks);
-        strbuf_printf(t, ".");
-    }
+    put_doubts(t, groups);
 }
 
 struct clients_verdict verdict_clients(
@@ -272,6 +285,7 @@ struct clients_verdict verdict_clients(
         .are_served =
             status->majority && groups[UNSERVED].networks.n == 0 && count_answered(groups) > 0,
         .has_gap = groups[UNSERVED].networks.n > 0,
+        .may_have_gap = groups[RELAY_SILENT].networks.n > 0,
         .are_seen = count_answered(groups) == groups[SERVED].networks.n,
     };
 }

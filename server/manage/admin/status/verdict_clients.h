@@ -8,9 +8,10 @@
 
 struct clients_verdict {
     const char *sentence;
-    bool are_served; /* nothing is known to keep a client from its address */
-    bool are_seen;   /* requests have arrived from every network */
-    bool has_gap;    /* those of some network get no address, as far as this node knows */
+    bool are_served;   /* nothing is known to keep a client from its address */
+    bool are_seen;     /* requests have arrived from every network */
+    bool may_have_gap; /* the only relay of some network may have failed with a node */
+    bool has_gap;      /* those of some network get no address, as far as this node knows */
 };
 
 struct clients_verdict verdict_clients(

@@ -14,7 +14,7 @@
 struct weak_spots {
     long long n_servers; /* of the served network that has the fewest */
     long long only_node; /* on which all of `dependent` depend; 0: they differ */
-    struct status_texts unserved, dependent, without_spares, untested;
+    struct status_texts unserved, dependent, without_spares, untested, one_relay;
     bool is_unproven; /* some node has yet to have an offer accepted */
 };
 
@@ -48,6 +48,9 @@ static void add_network(struct weak_spots *w, struct arena *arena, const struct 
     if (s->servers == 0) {
         status_add(arena, &w->unserved, name);
         return;
+    }
+    if (s->only_relay != NULL) {
+        status_add(arena, &w->one_relay, name);
     }
     w->n_servers = s->servers < w->n_servers ? s->servers : w->n_servers;
     if (s->servers == 1) {
@@ -112,6 +115,12 @@ static const char *put_outlook(
         if (status->holds.recovered) {
             strbuf_printf(t, " That can last for a lease time after a restore or recovery.");
         }
+    }
+    if (w->one_relay.n > 0) {
+        put_about(
+            t, " But only one router relays ", &w->one_relay, ". Add a relay on the other one.");
+    }
+    if (w->without_spares.n + w->one_relay.n > 0) {
         return ANSWER_NO;
     }
     if (w->untested.n > 0) {

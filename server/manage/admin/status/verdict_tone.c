@@ -33,7 +33,10 @@ static const char *tone_of(const struct status_alert *a, enum verdict_service se
     case ALERT_TONE_RED:
         return a->intended ? TONE_WARNING : TONE_RED;
     case ALERT_TONE_BY_CLIENTS:
-        return service != VERDICT_FAILS ? TONE_CALM : is_critical ? TONE_RED : TONE_WARNING;
+        if (service == VERDICT_FAILS) {
+            return is_critical ? TONE_RED : TONE_WARNING;
+        }
+        return service == VERDICT_MAY_FAIL ? TONE_WARNING : TONE_CALM;
     case ALERT_TONE_BY_SEVERITY:
         break;
     }
@@ -44,10 +47,10 @@ void verdict_set_tones(struct status *status, enum verdict_service service, bool
 {
     struct status_verdict *v = &status->verdict;
 
-    v->tone = service == VERDICT_FAILS                  ? TONE_RED
-              : v->refused.n > 0                        ? TONE_WARNING
-              : service == VERDICT_SERVES && all_answer ? TONE_OK
-                                                        : TONE_CALM;
+    v->tone = service == VERDICT_FAILS                          ? TONE_RED
+              : v->refused.n > 0 || service == VERDICT_MAY_FAIL ? TONE_WARNING
+              : service == VERDICT_SERVES && all_answer         ? TONE_OK
+                                                                : TONE_CALM;
     for (unsigned i = 0; i < status->alerts.n; i++) {
         struct status_alert *a = &status->alerts.at[i];
 

@@ -17,8 +17,9 @@
 
 enum verdict_service {
     VERDICT_SERVES,
-    VERDICT_WAITS, /* for the first clients, or for the start */
-    VERDICT_FAILS, /* some clients, now or soon */
+    VERDICT_WAITS,    /* for the first clients, or for the start */
+    VERDICT_MAY_FAIL, /* the node cannot tell whether the requests of some still arrive */
+    VERDICT_FAILS,    /* some clients, now or soon */
 };
 
 /* Fills in all tones. The verdict must have its `refused`. */
