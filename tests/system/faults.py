@@ -14,6 +14,7 @@ import sqlite3
 import struct
 import subprocess
 import tempfile
+import time
 from contextlib import contextmanager
 
 from lab import wait_for
@@ -190,6 +191,34 @@ def skip_to(lab, seconds, settles=True):
         set_skew(node, seconds * 1000)
     if settles:
         lab.settle(events=False)
+
+
+def make_hurrying(lab, node):
+    """Before the node's start: hurry() lets time pass for its notifications."""
+    path = os.path.join(node.folder, "hurry")
+    with open(path, "wb") as f:
+        f.write(bytes(16))
+    os.chmod(path, 0o666)
+    _preload(lab, node, "hurry", HURRY_FILE=path)
+
+
+def hurry(lab, seconds):
+    """Lets so much time pass for the notifications of the nodes that run. They go in step, and tell each other what they
+    have sent in between. The steps grow, as the delays do."""
+    passed = 0
+    while passed < seconds:
+        step = 16 + passed // 4
+        with contextlib.ExitStack() as stack:
+            files = {node: stack.enter_context(open(os.path.join(node.folder, "hurry"), "r+b")).fileno() for node in lab.awake()}
+
+            def passed_ms(node):
+                return struct.unpack("q", os.pread(files[node], 8, 8))[0]
+            wanted = {node: passed_ms(node) + step * 1000 for node in files}
+            for node, fd in files.items():
+                os.pwrite(fd, struct.pack("q", wanted[node]), 0)
+            assert wait_for(lambda: all(passed_ms(node) >= wanted[node] for node in files)), "a notifier stands still"
+        time.sleep(0.3)  # longer than the interval of status messages
+        passed += step
 
 
 def give_time_server(lab, node):

@@ -80,7 +80,7 @@ class Judge:
         """Whether a renewal has to reach a server that knows the lease."""
         site = self.site
         if host.family == 6:
-            return site.has_relay
+            return site.has_way_from(host.segment.name)
         if host in self.lenders:
             return False
         return "virtual IP" in site.features or any(
@@ -90,7 +90,7 @@ class Judge:
         service = self.service()
         if service == NONE or host in self.stranded and state != "asks anew":
             return False
-        if not (self.answers_unicast(host) if state == "renews" else self.site.has_relay):
+        if not (self.answers_unicast(host) if state == "renews" else self.site.has_way_from(host.segment.name)):
             return False
         if state == "asks anew":
             return self.may_get_new(host, service)

@@ -118,6 +118,7 @@ class Site(UsualLab):
             self.add_bridge(name)
         for node in self.nodes.values():
             faults.make_skipping(self, node)
+            faults.make_hurrying(self, node)
             if "time server" in self.features:
                 faults.give_time_server(self, node)
         self.add_routers()
@@ -141,12 +142,12 @@ class Site(UsualLab):
             self.run_in(namespace, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward")
         return namespace, ports
 
-    def start_relays(self, namespace, servers):
+    def start_relays(self, namespace, servers, vlans=VLANS):
         """A reply comes in through a VLAN if another router has forwarded it."""
         self.spawn(namespace, DHCRELAY, "-d", "-4", "-q", "--no-pid", "-iu", "lan0",
-                   *[word for name in VLANS for word in ("-i", f"{name}0")], *servers)
+                   *[word for name in vlans for word in ("-i", f"{name}0")], *servers)
         self.spawn(namespace, DHCRELAY, "-d", "-6", "-q", "--no-pid", "-I",
-                   *[word for name in VLANS for word in ("-l", f"{name}0")],
+                   *[word for name in vlans for word in ("-l", f"{name}0")],
                    *[word for node in self.servers() for word in ("-u", f"{node.address6}%lan0")])
 
     def set_ports(self, ports, is_open):
@@ -206,6 +207,13 @@ class Site(UsualLab):
         """Whether it has quorum for certain. Of two nodes that reach only a third, one does not hear the leader."""
         return self.should_have_quorum(node) and all(
             self.reach(node, other) for other in self.awake() if self.should_have_quorum(other))
+
+    def lacks_second_relay(self, network):
+        return False
+
+    def has_way_from(self, network):
+        """Whether the broadcasts of its clients can reach a server."""
+        return self.has_relay
 
     def within_reach(self):
         """The servers that run and hear the clients."""
@@ -282,10 +290,18 @@ class Routers(Site):
             self.routers[node] = namespace, _ = self.add_box(name, own, True)
             subprocess.run(["ip", "netns", "exec", namespace, "nft", "-f", "-"], input=FIREWALL.format(first=rule),
                            text=True, check=True)
-            self.start_relays(namespace, [server.address for server in self.servers()])
+            self.start_relays(namespace, [server.address for server in self.servers()],
+                              [vlan for vlan in VLANS if node.number == 1 or not self.lacks_second_relay(vlan)])
             self.ip(node.namespace, "route", "add", "default", "via", f"{LAN}.{254 if is_shared else own}")
             name_host(node, name)
         self.elect_master()
+
+    def lacks_second_relay(self, network):
+        """The owner has forgotten it on the second router."""
+        return network == "later" and "forgotten relay" in self.features
+
+    def has_way_from(self, network):
+        return self.nodes[1] in self.powered or not self.lacks_second_relay(network)
 
     def elect_master(self):
         master = next((node for node in self.nodes.values() if node in self.powered), self.master)

@@ -4,7 +4,8 @@
 A seed chooses the site's features and its story. Each failure lasts from minutes to hours, which the nodes skip. Meanwhile
 hosts renew, reboot, come for the first time, and are installed anew. No address has two hosts. No running lease gets a
 NAK, shrinks to nothing or runs out, except where the manual says so. A reserved host has its address, or `who` says why
-not. After each repair, SQL and the DNS names agree with the wire, and the backup is still the backup.
+not. After each repair, SQL and the DNS names agree with the wire, and the backup is still the backup. The status and the
+messages say what the hosts get.
 """
 import argparse
 import collections
@@ -28,15 +29,18 @@ from relayed import sub_options  # noqa: E402
 from site_hosts import Host4, Host6  # noqa: E402
 from site_judge import FULL, NONE, Judge  # noqa: E402
 from site_labs import SITES, built  # noqa: E402
+from site_owner import Owner  # noqa: E402
 
 MINUTE_S = 60
 FEATURES = ("backup", "virtual IP", "classes", "IPv6", "names", "fixed addresses", "later network")
-CHOICES = {"routers": ("own gateways", "time server"), "campus": ("witness", "relay to the virtual IP", "time server")}
+CHOICES = {"routers": ("own gateways", "time server", "forgotten relay"),
+           "campus": ("witness", "relay to the virtual IP", "time server")}
 FAILURES = {"routers": ("kill", "power cut", "cut off", "blocked port", "both in turn", "power cut of the site",
                         "off for now"),
             "campus": ("kill", "power cut", "cut off", "one line cut", "blocked port", "two down", "long outage",
                        "two down with the relay", "power cut of the site", "off for now")}
 PARTNER_WAIT_S = 45
+SINGLE_FAILURES = ("kill", "power cut", "cut off", "one line cut", "blocked port")
 
 
 def features_of(kind, draw):
@@ -48,6 +52,7 @@ class Story:
     def __init__(self, site, draw):
         self.site, self.draw, self.judge = site, draw, Judge(site)
         self.networks, self.numbers = [], itertools.count(1)
+        self.owner = Owner(site, self.judge, lambda network: self.add(Host4, network, "guest"))
 
     # -- the hosts
 
@@ -136,7 +141,9 @@ class Story:
 
     def does(self, text, change, *arguments):
         self.judge.note(f"== {text}")
+        self.owner.notices_change()
         change(*arguments)
+        self.owner.notices_change()
         self.judge.follow_site()
 
     def lasts(self, *minutes):
@@ -145,6 +152,7 @@ class Story:
         self.welcome(1 if len(self.site.nodes) > 2 else 4)  # only a pair has many spare addresses
         if judge.service() == FULL or len(self.site.nodes) == 2:
             self.site.settle(events=False)
+        self.owner.waits(self.networks)
         judge.live(seconds / 2)
         self.stir()
         judge.live(seconds / 2)
@@ -187,7 +195,9 @@ class Story:
         if "time server" not in site.features and self.draw.random() < 0.5:
             days = self.draw.choice((1, 400))
             self.does(f"the clock of node {node.number} is {days} days behind", faults.set_behind, node, days * 86400000)
+            self.owner.notices_change(is_news=True)
         self.does(f"node {node.number} boots", site.power, node, True)
+        self.owner.notices_change(is_news=True)
         assert wait_for(node.status), f"node {node.number} does not start"
         site.settle(events=False)
         if not site.should_have_quorum(node):
@@ -239,6 +249,7 @@ class Story:
     def fail(self, kind):
         self.judge.note(f"==== {kind}")
         self.site.settle()
+        self.owner.expects_failure(self.networks, kind in SINGLE_FAILURES)
         if kind == "power cut of the site":
             self.fail_site()
         elif kind == "off for now":
@@ -275,6 +286,7 @@ class Story:
         judge.all_act([host for host in judge.hosts if host.is_on and host.lease], "renews")
         judge.live(5 * MINUTE_S)
         self.check_whole()
+        self.owner.sees_repair(self.networks)
 
     def check_whole(self):
         judge = self.judge
@@ -291,6 +303,7 @@ class Story:
     def tell(self, failures):
         site, judge = self.site, self.judge
         judge.follow_site()
+        self.owner.subscribe()
         for network in site.client_networks:
             self.populate(network)
         judge.live(self.draw.choice((1, 20, 45)) * MINUTE_S)
@@ -323,6 +336,7 @@ def run(leasehold, kind, seed, failures=3, features=None, docs=os.path.join(ROOT
         except (AssertionError, RuntimeError, subprocess.SubprocessError) as error:
             story.judge.fault("the story cannot go on", f"{type(error).__name__}: {error}")
         finally:
+            story.owner.close()
             for host in story.judge.hosts:
                 host.close()
         judge = story.judge
