@@ -22,6 +22,9 @@ IN_FLIGHT_S = 10       # a message that arrives this soon after a change may hav
 CALM = 3               # ntfy's priority of an end or an event
 WORSE = {"spares-low", "spares-used-up", "not-serving-alone", "reservation-unmet"}  # each may add a message to a failure
 
+# A skip makes the nodes take each other for silent, so the backup may answer for a moment. No alert tells that.
+TAKEOVER, BESIDE_MAIN = "event=backup-answering .* peer=", "event=backup-answering .* main="
+
 
 class Owner:
     """@add_guest(network) returns a new host."""
@@ -32,8 +35,8 @@ class Owner:
         self.changed_at, self.is_whole = 0, True
         self.n_changes = 0               # of the site in this failure, of which each may be news
         self.n_sides = 1                 # each side of a partition sends its own messages
-        self.n_answers = 0               # of the backup while the site was last whole, which no alert tells
-        self.takeovers_before = 0
+        self.n_answers = 0               # the takeovers while the site was last whole
+        self.n_takeovers = self.n_beside_main = 0  # in the logs, when the site was last repaired
         self.promised = set()            # the networks that were said to survive the present failure
         self.servers = [WebServer(node.namespace, 8080) for node in site.nodes.values()]
         for server in self.servers:
@@ -72,7 +75,8 @@ class Owner:
     def is_true(self, sender, item, message):
         site, is_firing = self.site, item["state"] == "firing"
         if item["state"] == "event":
-            return not self.is_whole or "mac" in item or re.search(r"\d\d:\d\d", message["display_message"])
+            return not self.is_whole or re.search(r"\d\d:\d\d", message["display_message"]) or \
+                self.n_logged(BESIDE_MAIN) > self.n_beside_main
         if item["kind"] == "no-majority":
             return not site.is_in_touch(sender) if is_firing else site.should_have_quorum(sender)
         if item["kind"] == "node-silent":
@@ -85,7 +89,7 @@ class Owner:
         """Holds the messages since the last count against the changes since then."""
         n_news = self.n_changes * self.n_sides
         n_worse = sum(any(item["kind"] in WORSE and item["state"] == "firing" for item in items) for items in self.items)
-        n_answers = self.n_answers + sum(any("mac" in item for item in items) for items in self.items)
+        n_answers = self.n_answers + self.n_logged(BESIDE_MAIN) - self.n_beside_main
         n_calm = sum(message["priority"] == CALM for message in self.phone)
         n_alarms, titles = len(self.phone) - n_calm, [message["title"] for message in self.phone]
         if n_alarms > n_news + n_worse or n_calm > n_news + n_answers:
@@ -95,9 +99,8 @@ class Owner:
         self.judge.counts["messages on the phone"] += len(self.phone)
         self.phone, self.items, self.n_changes, self.n_sides = [], [], 0, 1
 
-    def takeovers(self):
-        """A skip makes the nodes take each other for silent, so the backup may answer for a moment."""
-        return sum(node.log_text().count("event=backup-answering") for node in self.site.nodes.values())
+    def n_logged(self, pattern):
+        return sum(len(re.findall(pattern, node.log_text())) for node in self.site.nodes.values())
 
     # -- the status
 
@@ -173,7 +176,7 @@ class Owner:
 
     def expects_failure(self, networks, is_single):
         """Call while the site is still whole, and its clients have asked."""
-        self.n_answers = self.takeovers() - self.takeovers_before
+        self.n_answers = self.n_logged(TAKEOVER) - self.n_takeovers
         self.count()
         if is_single and any(node.status()["verdict"]["failover"] != "no" for node in self.site.servers()):
             self.promised = set(networks)
@@ -193,9 +196,10 @@ class Owner:
             self.judge.fault("a failure gives no message", f"during {self.judge.service()}")
 
     def sees_repair(self, networks):
-        self.is_whole, self.takeovers_before = True, self.takeovers()
+        self.is_whole, self.n_takeovers = True, self.n_logged(TAKEOVER)
         self.look(networks)
         self.changed_at = 0
         faults.hurry(self.site, LAST_MESSAGE_S)
         wait_for(lambda: not self.phone or self.phone[-1]["priority"] == CALM)
         self.count()
+        self.n_answers, self.n_beside_main = 0, self.n_logged(BESIDE_MAIN)

@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "base/event.h"
 #include "base/own.h"
+#include "proto/dhcp6/duid.h"
 #include "server/dhcp/exchange/head.h"
 
 /*
@@ -103,18 +104,24 @@ static void raise_event(const struct failover *s, uint32_t peer)
     }
 }
 
-static void raise_beside_main(const struct failover *s, uint32_t main_server, struct bytes mac)
+/* A relay need not tell the MAC address of an IPv6 client, whose @id is its DUID. */
+static void raise_beside_main(
+    const struct failover *s, uint32_t main_server, struct bytes mac, struct bytes id)
 {
-    char text[HARDWARE_ADDRESS_MAX * 3 + 1];
+    const bool has_mac = mac.n > 0;
+    char text[DUID_TEXT_MAX];
 
     event_raise(
         EVENT_BACKUP_ANSWERING,
-        "network=%s node=%u main=%u%s%s",
+        "network=%s node=%u main=%u %s=%s",
         s->network,
         s->node,
         main_server,
-        mac.n == 0 ? "" : " hardware=",
-        mac.n == 0 ? "" : bytes_format_hex(mac, ':', text, sizeof text));
+        has_mac      ? "hardware"
+        : s->is_ipv6 ? "duid"
+                     : "client-id",
+        has_mac ? bytes_format_hex(mac, ':', text, sizeof text)
+                : bytes_format_hex(id, ':', text, sizeof text));
 }
 
 void exchange_note_failover(struct exchanges *x, const struct exchange_head *h, struct bytes mac)
@@ -150,7 +157,7 @@ void exchange_note_failover(struct exchanges *x, const struct exchange_head *h, 
         return;
     }
     if (s->replaced == 0) {
-        raise_beside_main(s, serving, mac);
+        raise_beside_main(s, serving, mac, h->key.client);
     } else {
         raise_event(s, s->replaced);
     }

@@ -505,6 +505,20 @@ TEST(the_all_clear_has_the_title_of_the_outage)
     }
 }
 
+TEST(an_end_is_not_left_to_a_cause_that_people_were_not_told)
+{
+    load("{'majority': false}");
+    schedule.is_for_people = true;
+    (void)next_message(10);
+    status.majority = true;
+    assert_has(next_message(60).title, "Quorum is back");
+    assert_has(next_message(60).title, "attic is unreachable");
+    status.majority = false; /* too briefly for a message */
+    assert_silence(2);
+    status.majority = status.members.at[0].fresh = true;
+    assert_has(next_message(60).title, "attic is back");
+}
+
 TEST(off_for_now_gives_people_one_message)
 {
     for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
@@ -635,8 +649,9 @@ TEST(a_takeover_that_was_too_short_for_an_alert_says_when_it_was)
 
 TEST(a_backup_that_answers_beside_the_main_server_names_the_client)
 {
-    json_t *events = parse("[{'kind': 'backup-answering', 'node': 3, 'main': '1', 'network': 'lan',"
-                           "  'hw_address': '02:00:00:00:00:01', 'name': 'phone'}]");
+    json_t *events =
+        parse("[{'kind': 'backup-answering', 'node': '3', 'main': '1', 'network': 'lan',"
+              "  'hw_address': '02:00:00:00:00:01', 'name': 'phone'}]");
 
     load("{}");
 
@@ -672,6 +687,7 @@ int main(void)
         cmocka_unit_test(a_clock_that_differs_after_another_one_has_its_own_message),
         cmocka_unit_test(only_a_second_fault_of_the_same_node_comes_again),
         cmocka_unit_test(the_all_clear_has_the_title_of_the_outage),
+        cmocka_unit_test(an_end_is_not_left_to_a_cause_that_people_were_not_told),
         cmocka_unit_test(off_for_now_gives_people_one_message),
         cmocka_unit_test(a_node_that_waits_for_its_partner_does_not_report_it_yet),
         cmocka_unit_test(people_hear_of_a_silent_network_only_after_its_lease_time),

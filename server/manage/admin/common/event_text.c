@@ -94,6 +94,14 @@ json_t *event_values(const json_t *row)
     return values;
 }
 
+long long event_number(const json_t *values, const char *key)
+{
+    const json_t *value = json_object_get(values, key);
+
+    return json_is_string(value) ? strtoll(json_string_value(value), NULL, 10)
+                                 : json_integer_value(value);
+}
+
 /* Returns the first non-empty string under one of @keys (borrowed), or NULL. */
 static json_t *first_of(const json_t *values, const char *const *keys)
 {

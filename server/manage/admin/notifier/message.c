@@ -327,14 +327,14 @@ static struct notification_item item_of_event(const struct message_context *c, c
 static const char *title_of_backup(const struct message_context *c, const json_t *events)
 {
     const json_t *first = json_array_get(events, 0);
-    const long long node = member_number(first, "node");
+    const long long node = event_number(first, "node");
     const bool is_one = json_array_size(events) == 1;
 
     for (size_t i = 0; i < json_array_size(events); i++) {
         const json_t *event = json_array_get(events, i);
 
         if (strcmp(member_text(event, "kind"), "backup-answering") != 0 ||
-            member_number(event, "node") != node) {
+            event_number(event, "node") != node) {
             return NULL;
         }
     }

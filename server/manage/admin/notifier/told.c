@@ -4,20 +4,12 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "server/manage/admin/common/event_text.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/services/json/member.h"
 
 enum { LEASE_MS = 3000 }; /* by then, a client that got an offer has a lease, and so a name */
-
-/* The fields of an event are texts, and its columns are numbers. */
-static long long number_of(const json_t *event, const char *key)
-{
-    const json_t *value = json_object_get(event, key);
-
-    return json_is_string(value) ? strtoll(json_string_value(value), NULL, 10)
-                                 : json_integer_value(value);
-}
 
 static bool is_kind(const json_t *event, const char *kind)
 {
@@ -28,11 +20,11 @@ static bool is_kind(const json_t *event, const char *kind)
 static long long failed_node_of(const json_t *event)
 {
     if (is_kind(event, "quorum-lost") || is_kind(event, "quorum-regained")) {
-        return number_of(event, "node");
+        return event_number(event, "node");
     }
     return is_kind(event, "peer-down") || is_kind(event, "peer-up") ||
                    is_kind(event, "backup-answering") || is_kind(event, "backup-quiet")
-               ? number_of(event, "peer")
+               ? event_number(event, "peer")
                : 0;
 }
 
@@ -59,7 +51,7 @@ static enum schedule_told better_of(
     enum schedule_told so_far, const struct told_context *c, uint32_t key, const json_t *event)
 {
     const enum schedule_told told =
-        schedule_told(c->schedule, c->peers, key, number_of(event, "at_ms"));
+        schedule_told(c->schedule, c->peers, key, event_number(event, "at_ms"));
 
     return told > so_far ? told : so_far;
 }
@@ -73,7 +65,7 @@ static enum schedule_told told_of(const struct told_context *c, const json_t *ev
     const char *network = member_text(event, "network");
 
     if (is_kind(event, "backup-answering") &&
-        llabs(c->schedule->wall_ms - number_of(event, "at_ms")) < LEASE_MS) {
+        llabs(c->schedule->wall_ms - event_number(event, "at_ms")) < LEASE_MS) {
         return TOLD_PERHAPS;
     }
     if (m == NULL) {
@@ -106,13 +98,13 @@ void told_sift(const struct told_context *c, struct event_rows *rows)
         const enum schedule_told told = told_of(c, event);
         const bool is_client = is_kind(event, "new-client");
 
-        rest.last = (uint64_t)number_of(event, "sequence") - (told == TOLD_PERHAPS);
+        rest.last = (uint64_t)event_number(event, "sequence") - (told == TOLD_PERHAPS);
         if (told == TOLD_PERHAPS) {
             break;
         }
         if (told == TOLD_NOT) {
             (void)json_array_append(kept, event);
-            rest.n_total += 1 + (is_client ? (uint64_t)number_of(event, "suppressed") : 0);
+            rest.n_total += 1 + (is_client ? (uint64_t)event_number(event, "suppressed") : 0);
             rest.are_clients &= is_client;
         }
     }

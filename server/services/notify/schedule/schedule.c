@@ -273,7 +273,8 @@ static void follow_cause(struct schedule *s, struct schedule_entry *e)
         }
     } else if (
         !e->is_firing && !e->peers.is_firing && schedule_is_open(e) &&
-        cause->seen_ms - e->seen_ms < SCHEDULE_CLEAR_MS) {
+        cause->seen_ms - e->seen_ms < SCHEDULE_CLEAR_MS &&
+        (schedule_is_open(cause) || cause->counted_ms >= e->seen_ms)) {
         adopt(s, e, next_counter(e, KNOWN_NOTHING, s->wall_ms));
     }
 }
