@@ -12,9 +12,11 @@ import re
 import time
 
 import faults
+from alerts import kinds
 from lab import request, wait_for
 from receiver_servers import WEB, WebServer
 from site_judge import FULL, PAIR_ALONE
+from site_labs import LEASE_S
 
 FIRST_MESSAGE_S = 200  # a warning waits for two minutes
 LAST_MESSAGE_S = 2000  # the end of an alert that keeps returning waits for half an hour
@@ -196,6 +198,10 @@ class Owner:
             self.judge.fault("a failure gives no message", f"during {self.judge.service()}")
 
     def sees_repair(self, networks):
+        if any("clients-may-collide" in kinds(node) for node in self.site.servers()):  # until those leases have ended
+            self.n_changes += 1
+            faults.hurry(self.site, FIRST_MESSAGE_S)
+            self.judge.live(LEASE_S)
         self.is_whole, self.n_takeovers = True, self.n_logged(TAKEOVER)
         self.look(networks)
         self.changed_at = 0

@@ -228,6 +228,7 @@ class Story:
             self.does(f"node {node.number} loses power", site.power, node, False)
         self.lasts(10)
         self.does(f"node {survivor.number} goes on alone", site.go_on_alone, survivor)
+        self.owner.notices_change(is_news=True)
         host = self.add(Host4, "staff", "printer", reserved=f"{site.segments['staff'].prefix}.30")
         self.reserve(host, "--hw-address", host.mac.hex(":"))
         self.lasts(70, 150)
