@@ -194,7 +194,7 @@ def skip_to(lab, seconds, settles=True):
 
 
 def make_hurrying(lab, node):
-    """Before the node's start: hurry() lets time pass for its notifications."""
+    """Before the node's start: time passes for its notifications only in hurry()."""
     path = os.path.join(node.folder, "hurry")
     with open(path, "wb") as f:
         f.write(bytes(16))

@@ -16,17 +16,21 @@
  *
  * The file named by HURRY_FILE holds two int64_t of this machine: the milliseconds that the test
  * wants to have passed, and those that have. Until they are equal, the thread "notifier" hardly
- * sleeps, and each sleep moves its monotonic clock on.
+ * sleeps, and each sleep moves its monotonic clock on. Otherwise that clock stands still, so the
+ * moments in which a node recovers from a skip do not add up to an alert.
  */
 enum {
     WANTED,
     PASSED,
     STEP_MS = 4000, /* the notifier takes five seconds and more for a pause of its node */
     SLEEP_MS = 5,
+    AHEAD_S = 1000000, /* of the real clock, by which its deadlines expire */
 };
 
 static volatile int64_t *times;
 static _Thread_local int is_notifier;
+static _Thread_local int n_cpu_times; /* readings, since it has last dated a count of the pools */
+static _Thread_local time_t start_s;
 
 __attribute__((constructor)) static void map_file(void)
 {
@@ -68,8 +72,8 @@ int poll(struct pollfd *fds, nfds_t n, int ms)
     if (is_notifier && times[PASSED] < times[WANTED]) {
         times[PASSED] += STEP_MS;
         ms = SLEEP_MS;
-    } else if (is_notifier && ms > 100) {
-        ms = 100; /* so that it notices the next wish soon */
+    } else if (is_notifier && ms > 250) {
+        ms = 250; /* so that it notices the next wish soon */
     }
     return next(fds, n, ms);
 }
@@ -84,8 +88,17 @@ int clock_gettime(clockid_t id, struct timespec *ts)
 
     const int r = next(id, ts);
 
-    if (r == 0 && is_notifier && id == CLOCK_MONOTONIC) {
-        ts->tv_sec += times[PASSED] / 1000;
+    if (r != 0 || !is_notifier) {
+        return r;
+    }
+    /* It measures each count of the pools, and then dates it for the other threads. */
+    if (id == CLOCK_THREAD_CPUTIME_ID) {
+        n_cpu_times++;
+    } else if (id == CLOCK_MONOTONIC && n_cpu_times >= 2) {
+        n_cpu_times = 0;
+    } else if (id == CLOCK_MONOTONIC) {
+        start_s = start_s == 0 ? ts->tv_sec + AHEAD_S : start_s;
+        *ts = (struct timespec){ .tv_sec = start_s + times[PASSED] / 1000 };
     }
     return r;
 }

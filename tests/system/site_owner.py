@@ -6,10 +6,10 @@
 - Each message is true when it arrives, or says when it was. A failure gives one, and its end one more.
 
 He judges by kinds and fields. His phone shows only words, so it is counted, and a webhook beside it tells the kinds.
+Messages fall due only during faults.hurry(), which he calls while the site is at rest.
 """
 import json
 import re
-import time
 
 import faults
 from alerts import kinds
@@ -20,7 +20,6 @@ from site_labs import LEASE_S
 
 FIRST_MESSAGE_S = 200  # a warning waits for two minutes
 LAST_MESSAGE_S = 2000  # the end of an alert that keeps returning waits for half an hour
-IN_FLIGHT_S = 10       # a message that arrives this soon after a change may have been decided before it
 CALM = 3               # ntfy's priority of an end or an event
 WORSE = {"spares-low", "spares-used-up", "not-serving-alone", "reservation-unmet"}  # each may add a message to a failure
 
@@ -34,7 +33,7 @@ class Owner:
     def __init__(self, site, judge, add_guest):
         self.site, self.judge, self.add_guest = site, judge, add_guest
         self.phone, self.items = [], []  # since the last count: the bodies for ntfy, and the items of each webhook message
-        self.changed_at, self.is_whole = 0, True
+        self.is_whole = True
         self.n_changes = 0               # of the site in this failure, of which each may be news
         self.n_sides = 1                 # each side of a partition sends its own messages
         self.n_answers = 0               # the takeovers while the site was last whole
@@ -69,7 +68,7 @@ class Owner:
         message = json.loads(body)
         self.judge.note(f"webhook of node {message['node']}: {message['title']} {message['items']}")
         self.items.append(message["items"])
-        for item in message["items"] if time.monotonic() - self.changed_at > IN_FLIGHT_S else ():
+        for item in message["items"]:
             if not self.is_true(self.site.nodes[message["node"]], item, message):
                 self.judge.fault("a message is untrue", f"{item} in {message}")
         return 200, {}, "ok"
@@ -179,32 +178,30 @@ class Owner:
     def expects_failure(self, networks, is_single):
         """Call while the site is still whole, and its clients have asked."""
         self.n_answers = self.n_logged(TAKEOVER) - self.n_takeovers
+        faults.hurry(self.site, FIRST_MESSAGE_S)
         self.count()
         if is_single and any(node.status()["verdict"]["failover"] != "no" for node in self.site.servers()):
             self.promised = set(networks)
         self.is_whole, self.n_changes = False, 1
 
-    def notices_change(self, is_news=False):
-        self.changed_at = time.monotonic()
-        self.n_changes += is_news
+    def expects_news(self):
+        self.n_changes += 1
 
     def waits(self, networks):
         """A failure lasts until it is reported."""
         self.n_sides = 2 if self.site.cuts or self.site.blocked else self.n_sides
         self.look(networks)
-        self.changed_at = 0
         faults.hurry(self.site, FIRST_MESSAGE_S)
         if self.site.awake() and not wait_for(lambda: self.phone):
             self.judge.fault("a failure gives no message", f"during {self.judge.service()}")
 
     def sees_repair(self, networks):
         if any("clients-may-collide" in kinds(node) for node in self.site.servers()):  # until those leases have ended
-            self.n_changes += 1
+            self.expects_news()
             faults.hurry(self.site, FIRST_MESSAGE_S)
             self.judge.live(LEASE_S)
         self.is_whole, self.n_takeovers = True, self.n_logged(TAKEOVER)
         self.look(networks)
-        self.changed_at = 0
         faults.hurry(self.site, LAST_MESSAGE_S)
         wait_for(lambda: not self.phone or self.phone[-1]["priority"] == CALM)
         self.count()

@@ -141,9 +141,7 @@ class Story:
 
     def does(self, text, change, *arguments):
         self.judge.note(f"== {text}")
-        self.owner.notices_change()
         change(*arguments)
-        self.owner.notices_change()
         self.judge.follow_site()
 
     def lasts(self, *minutes):
@@ -195,9 +193,9 @@ class Story:
         if "time server" not in site.features and self.draw.random() < 0.5:
             days = self.draw.choice((1, 400))
             self.does(f"the clock of node {node.number} is {days} days behind", faults.set_behind, node, days * 86400000)
-            self.owner.notices_change(is_news=True)
+            self.owner.expects_news()
         self.does(f"node {node.number} boots", site.power, node, True)
-        self.owner.notices_change(is_news=True)
+        self.owner.expects_news()
         assert wait_for(node.status), f"node {node.number} does not start"
         site.settle(events=False)
         if not site.should_have_quorum(node):
@@ -228,7 +226,7 @@ class Story:
             self.does(f"node {node.number} loses power", site.power, node, False)
         self.lasts(10)
         self.does(f"node {survivor.number} goes on alone", site.go_on_alone, survivor)
-        self.owner.notices_change(is_news=True)
+        self.owner.expects_news()
         host = self.add(Host4, "staff", "printer", reserved=f"{site.segments['staff'].prefix}.30")
         self.reserve(host, "--hw-address", host.mac.hex(":"))
         self.lasts(70, 150)
