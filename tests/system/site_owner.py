@@ -146,7 +146,8 @@ class Owner:
         runs_out = any(spare["lent"] and not spare["left"] for spare in status["spares"])
         if runs_out or not (service == PAIR_ALONE or service == FULL and site.is_in_touch(node)):
             return {"red", "warning", "calm"}  # the hosts show whether it may be calm
-        has_more = lacks_relay or status["verdict"]["refused"] or {a["kind"] for a in status["alerts"]} & {*WORSE, "clock-differs"}
+        others = {alert["kind"] for alert in status["alerts"]} & {*WORSE, "clock-differs"}
+        has_more = lacks_relay or status["verdict"]["refused"] or others
         return {"calm", "warning"} if has_more else {"calm", "ok"} if site.cuts else {"calm"}
 
     def look(self, networks):

@@ -429,7 +429,7 @@ int failovers_new(struct failovers **ret_failovers);
 struct failovers *failovers_free(struct failovers *s);
 
 /* Call when this node has answered @h, a message that any node could have answered. Records that it
- * acted as a backup, if another node has a lower `delay-threshold`. The client's @mac may be empty. */
+ * acted as a backup, if another node has a lower `delay-threshold`. @mac may be empty. */
 void exchange_note_failover(struct exchanges *x, const struct exchange_head *h, struct bytes mac);
 void exchange_failovers_tick(struct exchanges *x, struct instant now);
 

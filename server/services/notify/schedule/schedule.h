@@ -15,8 +15,8 @@
  * about another node now, or it has been away and is back to stay.
  *
  * People get one message for a failure, and one for its end. So an alert that follows from another
- * is sent to them only if it says more about the clients, and ends silently with its cause. Programs
- * and webhooks get every alert.
+ * is sent to them only if it says more about the clients, and ends silently with its cause.
+ * Programs and webhooks get every alert.
  *
  * Each second, call schedule_update(), and then schedule_next() unless a delivery is in progress.
  */
