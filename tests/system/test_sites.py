@@ -17,13 +17,14 @@ REBIND_S = 160  # networkd repeats a renewal only after half of the time until t
 
 
 @pytest.mark.parametrize("site, choices, failures", [
-    ("routers", ["own gateways"], ["both in turn"]),
+    ("routers", ["own gateways", "forgotten relay"], ["both in turn"]),
     ("campus", ["relay to the virtual IP"], ["long outage"]),
 ])
 def test_a_site_lives_through_a_failure(site, choices, failures):
     result = run(LEASEHOLD, site, SEED, failures, [*FEATURES, *choices])
     assert not result.faults, "\n".join(result.story[-60:])
     assert result.counts["renews, owed an answer"] > 0
+    assert result.counts["messages on the phone"] >= 2
 
 
 class Watch:

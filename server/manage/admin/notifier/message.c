@@ -260,9 +260,11 @@ static void put_sentence(struct strbuf *t, json_t *sentence)
 static void put_time(struct strbuf *t, const struct message_context *c, const json_t *event)
 {
     const long long at_ms = member_number(event, "at_ms");
+    const bool is_takeover = strcmp(member_text(event, "kind"), "backup-answering") == 0 &&
+                             json_object_get(event, "peer") != NULL;
 
     /* A pair stores a takeover only when the main server is back. */
-    if (at_ms != 0 && (c->wall_ms - at_ms >= NEWS_MS || json_object_get(event, "peer") != NULL)) {
+    if (at_ms != 0 && (c->wall_ms - at_ms >= NEWS_MS || is_takeover)) {
         advice_put_time(t, c->status, at_ms, c->wall_ms);
         strbuf_printf(t, ": ");
     }
