@@ -159,7 +159,7 @@ class Owner:
             def fits():
                 status.update(node.status())
                 return self.has_noticed(node, status) and status["verdict"]["tone"] in self.allowed_tones(node, status, networks)
-            kind = "a healthy site is not green" if self.is_whole else "the colour does not fit the failure"
+            kind = "the colour does not fit a whole site" if self.is_whole else "the colour does not fit the failure"
             if not (fits() or kind in judge.faults or wait_for(fits, interval=0.5)):
                 judge.fault(kind, f"node {node.number} is {status['verdict']['tone']}: {status['verdict']['headline']}; "
                                   f"{status['verdict']['clients']} {[alert['title'] for alert in status['alerts']]}")

@@ -171,6 +171,16 @@ static void put_unseen(struct strbuf *t, const struct group *g)
     strbuf_printf(t, " has been seen yet.");
 }
 
+static void put_silent(struct strbuf *t, const struct group *g)
+{
+    if (g->networks.n > 0) {
+        strbuf_separate(t, " ");
+        strbuf_printf(t, "Clients in ");
+        verdict_put_networks(t, &g->networks);
+        strbuf_printf(t, " get no address if their only relay is down too.");
+    }
+}
+
 static void put_served(struct strbuf *t, const struct status *status, const struct group *g)
 {
     strbuf_printf(t, "Clients in ");
@@ -235,12 +245,7 @@ static void put_groups(
     } else if (status->majority && has_served) {
         put_served(t, status, &groups[SERVED]);
     }
-    if (groups[RELAY_SILENT].networks.n > 0) {
-        strbuf_separate(t, " ");
-        strbuf_printf(t, "Clients in ");
-        verdict_put_networks(t, &groups[RELAY_SILENT].networks);
-        strbuf_printf(t, " get no address if their only relay is down too.");
-    }
+    put_silent(t, &groups[RELAY_SILENT]);
     if (!status->majority && (has_served || !has_gap)) {
         const bool is_sure =
             count_answered(groups) == groups[SERVED].networks.n && status->refused_relays.n == 0;

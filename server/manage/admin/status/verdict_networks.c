@@ -134,6 +134,12 @@ static void judge_evidence(
         say(t, ANSWER_NO, HEALTH_CRITICAL, status_print(arena, "%s%s", family, seen_texts[seen]));
         return;
     }
+    if (s->relay_may_be_down) {
+        say(t, ANSWER_UNSEEN, HEALTH_WARNING, "its only relay may be down");
+        t->remark = t->text;
+        t->doubtful = true;
+        return;
+    }
     if (is_alone) {
         strbuf_printf(&text, "on its own");
     } else {
@@ -186,10 +192,6 @@ static void judge_turn(
         say(t, ANSWER_NO, HEALTH_IDLE, "relays only");
     } else if (is_sound && s->ipv4 && s->ipv6 && t->answers4 != t->answers6) {
         say(t, ANSWER_NO, HEALTH_WARNING, t->answers4 ? "IPv4 only" : "IPv6 only");
-    } else if (is_sound && s->relay_may_be_down) {
-        say(t, ANSWER_UNSEEN, HEALTH_WARNING, "its only relay may be down");
-        t->remark = t->text;
-        t->doubtful = true;
     } else {
         judge_evidence(arena, s, t, is_alone);
     }
