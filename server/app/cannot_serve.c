@@ -33,7 +33,7 @@
  *   step returns a file.
  * - A repair destroys the only copy: The old files are moved, and come back if the step fails or
  *   the power is cut. A token in the environment is not used. `replaced-*` keeps the old keys and
- *   secrets until you delete it, or the disk runs short.
+ *   secrets until you delete it, a later recovery replaces it, or the disk runs short.
  * - A damaged or removed node ousts its cluster: Recovery and restore are refused while a member
  *   listens at an IPv4 address from `places`, the database or `node.yaml`, and unless forced, while
  *   a DHCP server answers. A removed node cannot recover here.
