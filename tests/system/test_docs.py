@@ -193,6 +193,9 @@ def test_a_cluster_is_looked_after(office, operations, backup):
     second.sh(f"mkdir -p /etc/systemd/system; cp {ROOT}/deploy/leasehold-backup.* /etc/systemd/system")
     second.sh(backup.block("leasehold-backup.timer"))
     assert second.sh("ls /var/backups/leasehold").startswith("office-node2-")
+    second.sh(backup.block("tar -czf").replace("/mnt/", "/run/").replace(" /etc /var", " /var/backups /var/lib"))
+    archived = second.sh("tar -tzf /run/host.tar.gz")
+    assert "before-host-" in archived and "leasehold-node.yaml" in archived and "leases.db" not in archived, archived
     second.sh(upgrading.block("apt-get install").replace("apt-get update", "# apt-get update"))
     assert wait_for(lambda: second.try_(upgrading.block("leasehold upgrade finish")) == 0)
     second.sh(upgrading.block("systemctl stop leasehold"))  # for a newer Debian; its reboot starts the server again
