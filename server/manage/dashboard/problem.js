@@ -150,7 +150,7 @@ function buttonOf(p) {
   const job = jobOf(p);
   if (isOff(job)) { // its label does not say what it is good for
     const gain = state.status.majority ? "free its addresses"
-      : `${toneOf(p) === "calm" ? "edit" : "serve all clients"} meanwhile`;
+      : `${toneOf(p) === "red" ? "serve all clients" : "edit"} meanwhile`;
     return h("div", { class: "actions" }, h("p", {}, `To ${gain}, confirm that`),
       jobButton(job.name, job.node, kind));
   }
