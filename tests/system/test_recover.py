@@ -210,9 +210,9 @@ def test_a_witness_that_has_the_only_data_left_warns_and_recovers():
         no_crash(lab, killed=[2])
 
 
-def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
+def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_reported():
     """The command and the server are killed when the server begins. component.dir_switch kills it at every other step.
-    Then the operator is wrong: the other nodes run, behind a partition."""
+    Then the operator is wrong: the other nodes run, behind a partition. He switches them off, and they return fenced."""
     with offline_ca_lab() as lab:
         lab.start(network_with_names())
         *others, survivor = lab.nodes.values()
@@ -242,7 +242,11 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
             assert wait_for(names_a_rogue, interval=0.5), survivor.ctl("status", check=False)
             survivor.ctl("node", "rejoin", "1")  # before it returns
             survivor.ctl("node", "remove", "2")
+            for node in others:
+                node.kill(at_once=True)
+        others[0].start()
         assert wait_for(lambda: kept(others[0]) and others[0].is_ready()), others[0].log_text()[-2000:]
+        others[1].start()
         assert others[0].status()["cluster_id"] == survivor.status()["cluster_id"]
         assert wait_for(lambda: not others[1].is_running()) and others[1].process.returncode == 77
         assert kept(others[1]) and client.renew().yiaddr == address

@@ -117,6 +117,20 @@ def test_of_two_survivors_that_start_together_one_serves_and_the_operator_can_ch
         no_crash(lab)
 
 
+def test_a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery():
+    with offline_ca_lab() as lab:
+        *others, survivor = lab.nodes.values()
+        lab.start(network_with_names())
+        with faults.cut_off(lab, survivor):
+            make_survivor(survivor)
+            assert wait_for(survivor.is_ready)
+            address = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa")).get().yiaddr
+        assert wait_for(lambda: stands_back(survivor)), survivor.log_text()[-2000:]
+        take_in(lab, others[0], survivor)
+        assert not any(map(kept, others)) and equal_rows(lab) and address in bound(survivor)
+        no_crash(lab)
+
+
 def test_an_old_cluster_that_went_on_serving_for_minutes_is_not_fenced():
     with offline_ca_lab() as lab:
         first, *others = lab.nodes.values()

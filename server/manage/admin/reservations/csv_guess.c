@@ -100,7 +100,7 @@ bool csv_is_of_others(struct bytes heading)
 bool csv_is_plain(struct bytes heading)
 {
     static const char address[] = "адрес";
-    char text[TEXT_MAX];
+    char text[TEXT_MAX] = "";
 
     for (const char *at = folded(heading, text); *at != '\0'; at++) {
         const uint8_t c = (uint8_t)*at;
