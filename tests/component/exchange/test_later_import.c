@@ -12,7 +12,9 @@ static struct command lease_of(uint8_t client, struct ip4 address)
     static uint8_t keys[8][7];
     uint8_t *key = keys[client];
 
-    key[0] = 1, key[1] = 2, key[6] = client;
+    key[0] = 1;
+    key[1] = 2;
+    key[6] = client;
     one_node_wait(&node, 1000);
     return (struct command){
         .kind = COMMAND_IMPORT_LEASE,
