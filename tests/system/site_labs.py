@@ -226,8 +226,11 @@ class Site(UsualLab):
 
     def skip(self, seconds):
         self.skipped_s += seconds
-        for node in self.nodes.values():
-            faults.set_skew(node, int(self.skipped_s * 1000))
+        with contextlib.ExitStack() as stack:  # or a status from a node that has skipped could reach one that has not
+            for node in self.awake():
+                stack.enter_context(faults.stopped(self, node))
+            for node in self.nodes.values():
+                faults.set_skew(node, int(self.skipped_s * 1000))
         self.settle(events=False)
 
     def settle(self, events=True):
