@@ -240,6 +240,9 @@ class Site(UsualLab):
             settling.settle(majority, None if events else ())
         else:
             wait_for(lambda: all(node.is_ready() for node in majority))
+        # A skip takes quorum from all for a moment, in which a cut-off node may have found the virtual IP unused.
+        cut_off = [node for node in self.within_reach() if node not in majority] if majority else []
+        wait_for(lambda: not any(f" {VIRTUAL}/" in self.ip(node.namespace, "address") for node in cut_off))
 
     # -- failures
 
