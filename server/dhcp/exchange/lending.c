@@ -32,8 +32,8 @@
  * ten seconds have passed.
  *
  * A client may have spare addresses from two nodes, and the log keeps the one recorded first.
- * So a node abandons its loan when it sees the client select a peer's, and records the loans of its
- * last process, which may have run out long ago, only after the peers have had time for theirs.
+ * So a node abandons its loan when it sees the client select a peer's. It lets the peers record
+ * first if its own loan has ended, is abandoned, or is of its last process and so may have run out.
  *
  * A node already answers by loans when its majority needs a peer that is stopping or disconnected,
  * so no client waits for the failure to be detected. It does the same while its majority needs a
@@ -48,7 +48,7 @@ enum {
     VISITS_MAX = 4096, /* loans per tick */
     VISITS_NEXT = 8,   /* and after each result, so that recording keeps the pace of the log */
     ALONE_MS = 3000,   /* without quorum, until the file may be partial; an election takes less */
-    PEERS_FIRST_MS = 2000, /* with quorum, until inherited spare addresses are recorded */
+    PEERS_FIRST_MS = 2000, /* with quorum, until such spare addresses are recorded */
 };
 
 struct record {
@@ -714,7 +714,10 @@ static bool needs_record(const struct loan *loan, struct instant now)
 
 static bool lets_peers_go_first(const struct exchanges *x, const struct loan *loan)
 {
-    return loan->is_inherited && loan->is_spare &&
+    const bool is_in_use = !loan->is_inherited && loan->state == LOAN_UNRECORDED &&
+                           instant_before(exchanges_now(x), loan->until);
+
+    return loan->is_spare && !is_in_use &&
            exchanges_now(x).ms - x->lending->quorum_since.ms < PEERS_FIRST_MS;
 }
 

@@ -130,6 +130,24 @@ TEST(an_inherited_spare_address_is_recorded_after_those_of_the_partner)
     assert_int_equal(machine_row(address)->state, LEASE_BOUND);
 }
 
+TEST(so_is_one_whose_loan_has_ended_after_a_record_without_result)
+{
+    const struct ip4 address = borrow(1);
+
+    regain_quorum();
+    (void)save(true);
+    exchanges_tick(node.exchanges);
+    assert_int_not_equal(node.n_queued, 0);
+    lose_quorum();
+    one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+    one_node_wait(&node, 2 * HOUR_MS);
+    exchanges_tick(node.exchanges);
+    reunite();
+    assert_true(lease_period_is_spare(&machine_row(address)->period));
+    reunite();
+    assert_int_equal(machine_row(address)->state, LEASE_BOUND);
+}
+
 TEST(an_inherited_loan_replaces_no_lease_although_cluster_time_has_stood_still)
 {
     const struct instant stood_at = node.cluster_time;
@@ -348,6 +366,7 @@ int main(void)
         CASE(a_recorded_spare_address_stays_in_the_file_until_that_is_proven),
         CASE(a_start_does_not_vouch_until_the_loans_of_its_file_are_recorded),
         CASE(an_inherited_spare_address_is_recorded_after_those_of_the_partner),
+        CASE(so_is_one_whose_loan_has_ended_after_a_record_without_result),
         CASE(an_inherited_loan_replaces_no_lease_although_cluster_time_has_stood_still),
         CASE(an_inherited_loan_is_recorded_as_it_was_given_and_held_for_the_hour),
         CASE(a_loan_is_not_recorded_if_its_client_has_selected_the_partners),
