@@ -102,6 +102,11 @@ long long event_number(const json_t *values, const char *key)
                                  : json_integer_value(value);
 }
 
+bool event_is_kind(const json_t *values, const char *kind)
+{
+    return strcmp(member_text(values, "kind"), kind) == 0;
+}
+
 /* Returns the first non-empty string under one of @keys (borrowed), or NULL. */
 static json_t *first_of(const json_t *values, const char *const *keys)
 {

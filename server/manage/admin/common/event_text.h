@@ -12,6 +12,9 @@ json_t *event_values(const json_t *row);
 /* Returns a number among these, or 0. A field has it as a text, and hides a column of its name. */
 long long event_number(const json_t *values, const char *key);
 
+/* Returns whether @values, from event_values(), are those of an event of @kind. */
+bool event_is_kind(const json_t *values, const char *kind);
+
 /*
  * Returns a new JSON string that describes the event. If the caller has added `name` to @values,
  * that names the client. An unknown kind of event, from a newer version, is shown as its kind and

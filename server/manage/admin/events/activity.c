@@ -320,15 +320,10 @@ static void add_waiting(const struct http_request *request, json_t *list)
     (void)call_free(call);
 }
 
-static bool is_kind(const json_t *values, const char *kind)
-{
-    return strcmp(member_text(values, "kind"), kind) == 0;
-}
-
 /* The set-up keeps the nodes from answering until it is finished. */
 static bool is_pause_of_setup(const json_t *values)
 {
-    return (is_kind(values, "node-drained") || is_kind(values, "node-resumed")) &&
+    return (event_is_kind(values, "node-drained") || event_is_kind(values, "node-resumed")) &&
            strncmp(member_text(values, "author"), "set-up by ", strlen("set-up by ")) == 0;
 }
 
@@ -342,11 +337,12 @@ static void drop_machinery(json_t *list)
     for (size_t i = json_array_size(list); i-- > 0;) {
         const json_t *values = json_array_get(list, i);
 
-        if (is_kind(values, "recovery-requested") || is_kind(values, "numbers-skipped")) {
+        if (event_is_kind(values, "recovery-requested") ||
+            event_is_kind(values, "numbers-skipped")) {
             is_confirmed = json_object_get(values, "for-now") != NULL;
         }
-        if (is_kind(values, "numbers-skipped") || is_pause_of_setup(values) ||
-            (is_confirmed && is_kind(values, "cluster-recovered"))) {
+        if (event_is_kind(values, "numbers-skipped") || is_pause_of_setup(values) ||
+            (is_confirmed && event_is_kind(values, "cluster-recovered"))) {
             (void)json_array_remove(list, i);
         }
     }
@@ -374,7 +370,7 @@ static void answer_activity(
     oui_refresh();
     node_hosts_fetch(request->calls, &nodes);
     for (size_t i = 0; i < json_array_size(list); i++) {
-        if (is_kind(json_array_get(list, i), "cluster-restored")) {
+        if (event_is_kind(json_array_get(list, i), "cluster-restored")) {
             nodes.n = 0; /* before it, the numbers were those of other hosts */
         }
         (void)json_array_set_new(

@@ -85,8 +85,7 @@ static void add_name_by_mac(const char *database, json_t *event)
 {
     const char *mac = member_text(event, "hw_address");
 
-    if (strcmp(member_text(event, "kind"), "backup-answering") != 0 || mac[0] == '\0' ||
-        !is_hex(mac)) {
+    if (!event_is_kind(event, "backup-answering") || mac[0] == '\0' || !is_hex(mac)) {
         return;
     }
 

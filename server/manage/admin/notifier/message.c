@@ -260,8 +260,8 @@ static void put_sentence(struct strbuf *t, json_t *sentence)
 static void put_time(struct strbuf *t, const struct message_context *c, const json_t *event)
 {
     const long long at_ms = member_number(event, "at_ms");
-    const bool is_takeover = strcmp(member_text(event, "kind"), "backup-answering") == 0 &&
-                             json_object_get(event, "peer") != NULL;
+    const bool is_takeover =
+        event_is_kind(event, "backup-answering") && json_object_get(event, "peer") != NULL;
 
     /* A pair stores a takeover only when the main server is back. */
     if (at_ms != 0 && (c->wall_ms - at_ms >= NEWS_MS || is_takeover)) {
@@ -335,8 +335,7 @@ static const char *title_of_backup(const struct message_context *c, const json_t
     for (size_t i = 0; i < json_array_size(events); i++) {
         const json_t *event = json_array_get(events, i);
 
-        if (strcmp(member_text(event, "kind"), "backup-answering") != 0 ||
-            event_number(event, "node") != node) {
+        if (!event_is_kind(event, "backup-answering") || event_number(event, "node") != node) {
             return NULL;
         }
     }

@@ -11,19 +11,14 @@
 
 enum { LEASE_MS = 3000 }; /* by then, a client that got an offer has a lease, and so a name */
 
-static bool is_kind(const json_t *event, const char *kind)
-{
-    return strcmp(member_text(event, "kind"), kind) == 0;
-}
-
 /* Returns the node whose failure or return @event reports, or 0. */
 static long long failed_node_of(const json_t *event)
 {
-    if (is_kind(event, "quorum-lost") || is_kind(event, "quorum-regained")) {
+    if (event_is_kind(event, "quorum-lost") || event_is_kind(event, "quorum-regained")) {
         return event_number(event, "node");
     }
-    return is_kind(event, "peer-down") || is_kind(event, "peer-up") ||
-                   is_kind(event, "backup-answering") || is_kind(event, "backup-quiet")
+    return event_is_kind(event, "peer-down") || event_is_kind(event, "peer-up") ||
+                   event_is_kind(event, "backup-answering") || event_is_kind(event, "backup-quiet")
                ? event_number(event, "peer")
                : 0;
 }
@@ -64,7 +59,7 @@ static enum schedule_told told_of(const struct told_context *c, const json_t *ev
     const struct status_member *m = status_member_of(c->status, node);
     const char *network = member_text(event, "network");
 
-    if (is_kind(event, "backup-answering") &&
+    if (event_is_kind(event, "backup-answering") &&
         llabs(c->schedule->wall_ms - event_number(event, "at_ms")) < LEASE_MS) {
         return TOLD_PERHAPS;
     }
@@ -96,7 +91,7 @@ void told_sift(const struct told_context *c, struct event_rows *rows)
     for (size_t i = 0; i < json_array_size(rows->list); i++) {
         json_t *event = json_array_get(rows->list, i);
         const enum schedule_told told = told_of(c, event);
-        const bool is_client = is_kind(event, "new-client");
+        const bool is_client = event_is_kind(event, "new-client");
 
         rest.last = (uint64_t)event_number(event, "sequence") - (told == TOLD_PERHAPS);
         if (told == TOLD_PERHAPS) {
