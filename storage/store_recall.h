@@ -29,8 +29,9 @@ struct recall_search {
     void *data;
 };
 
-/* Returns whether a search could find anything better than `chosen`. Costs one lookup. */
-bool store_may_recall(
+/* Returns what speaks against `chosen`, as a number that is equal for equally good addresses. If it
+ * is 0, only a pool of the client's classes can have a better one. Costs one lookup. */
+unsigned store_drawbacks_of_chosen(
     const struct store *s, const struct recall_wish *wish, struct instant claims_since);
 
 /* Finds the best address or prefix for the client. Returns false if none is better than

@@ -184,11 +184,10 @@ static bool can_recall_only(const struct store *s, const struct recall_search *q
            is_given_by(s, &p, w->only);
 }
 
-bool store_may_recall(
+unsigned store_drawbacks_of_chosen(
     const struct store *s, const struct recall_wish *wish, struct instant claims_since)
 {
-    return wish->chosen.length == 0 || !class_set_is_empty(wish->classes) ||
-           drawbacks_at(s, wish->chosen, claims_since) != 0;
+    return wish->chosen.length == 0 ? OF_NOTHING : drawbacks_at(s, wish->chosen, claims_since);
 }
 
 bool store_find_recall(

@@ -194,7 +194,7 @@ static bool search(
     const uint64_t parts[] = {
         hash64(ip_bytes(&wish->within.network), h->key.network),
         hash64(bytes_of(wish->classes, sizeof *wish->classes), wish->is_for_prefix),
-        wish->chosen.length,
+        store_drawbacks_of_chosen(x->store, wish, h->view.claims_since),
         wish->is_for_class,
     };
     const uint64_t hash = hash64(bytes_of(parts, sizeof parts), x->recalls->seed);
@@ -266,7 +266,8 @@ bool exchange_recall(
     const struct recall_wish *wish,
     bool (*admits)(struct exchanges *x))
 {
-    if (!store_may_recall(x->store, wish, h->view.claims_since)) {
+    if (class_set_is_empty(wish->classes) &&
+        store_drawbacks_of_chosen(x->store, wish, h->view.claims_since) == 0) {
         return false;
     }
 

@@ -4,13 +4,14 @@
 
 enum { POOL = 20, POOL6 = 16, PREFIXES = 4, SPARES = 4 };
 
-#define SMALL                                                                                   \
+#define SMALL_WITH(detection)                                                                   \
     "lease-time: 2h\nheadroom: 16h\nwithout-quorum: serve\nspare: 2\n"                          \
     "networks:\n- name: lan\n  rapid-commit: yes\n  limits: {new-clients-when-low: none}\n"     \
-    "  subnets: [{subnet: 192.168.1.0/24, conflict-detection: no,\n"                            \
+    "  subnets: [{subnet: 192.168.1.0/24, conflict-detection: " detection ",\n"                 \
     "    pools: [{range: 192.168.1.100-192.168.1.119}]}]\n"                                     \
     "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::10-fd00:1::1f'}]}],\n" \
     "    delegation: [{prefix: 'fd00:8000::/54', length: 56}]}\n"
+#define SMALL SMALL_WITH("no")
 
 static void settle(void)
 {
@@ -124,6 +125,30 @@ TEST(new_clients_get_unused_spare_addresses_before_those_of_past_clients)
         (void)get6(MSG6(REQUEST, i, .na = ""));
     }
     assert_all_return(SPARES);
+}
+
+/* The class makes the node search for a spare address also while it has a better choice. */
+TEST(so_does_a_client_whose_first_choices_were_in_use)
+{
+    come_and_go(2 * SPARES);
+    site6_apply(&node, SMALL_WITH("yes") "classes: [{name: all, match: {known: no}}]\n");
+    assert_int_equal(discover(100), 0);
+    for (uint8_t host = 0; host < SPARES; host++) {
+        one_node_probed(
+            &node,
+            &(struct hardware){
+                .type = 1, .n = 6, .address = { 6, host }
+        });
+    }
+    one_node_commit(&node);
+    (void)tend(ALL_VOUCH);
+    (void)site6_wait(&node, 250);
+    assert_int_equal(node.n_probes, 1);
+    one_node_probed(&node, NULL);
+    client_assert_reply(&node, MESSAGE_OFFER, client_last_reply(&node)->header.yiaddr);
+    for (uint8_t i = 1; i <= POOL - 2 * SPARES; i++) {
+        assert_int_not_equal(client_last_reply(&node)->header.yiaddr.value, had[i].value);
+    }
 }
 
 TEST(a_group_gets_the_whole_pool_of_regular_clients_without_asking_again)
@@ -315,6 +340,7 @@ int main(void)
         CASE(that_client_gets_no_nak_when_it_reboots),
         CASE(without_quorum_that_client_has_no_claim_to_the_spare_address_of_a_peer),
         CASE(new_clients_get_unused_spare_addresses_before_those_of_past_clients),
+        CASE(so_does_a_client_whose_first_choices_were_in_use),
         CASE(a_group_gets_the_whole_pool_of_regular_clients_without_asking_again),
         CASE(a_client_gets_another_address_if_its_own_is_not_freed_in_time),
         CASE(an_address_is_recalled_twice_within_seconds),
