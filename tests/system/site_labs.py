@@ -236,7 +236,8 @@ class Site(UsualLab):
     def settle(self, events=True):
         """Only nodes that all hear each other come to rest. Across a cut it is enough that they serve."""
         majority = [node for node in self.awake() if self.should_have_quorum(node)]
-        if majority and all(self.reach(*two) for two in itertools.combinations(majority, 2)):
+        is_rejoined = self.survivor and len(self.awake()) > 1  # an old node may become the leader at any moment
+        if majority and not is_rejoined and all(self.reach(*two) for two in itertools.combinations(majority, 2)):
             settling.settle(majority, None if events else ())
         else:
             wait_for(lambda: all(node.is_ready() for node in majority))
