@@ -162,7 +162,8 @@ class Owner:
             kind = "the colour does not fit a whole site" if self.is_whole else "the colour does not fit the failure"
             if not (fits() or kind in judge.faults or wait_for(fits, interval=0.5)):
                 judge.fault(kind, f"node {node.number} is {status['verdict']['tone']}: {status['verdict']['headline']}; "
-                                  f"{status['verdict']['clients']} {[alert['title'] for alert in status['alerts']]}")
+                                  f"{status['verdict']['clients']} {[alert['title'] for alert in status['alerts']]} "
+                                  f"{[(r['reason'], r['hw_address'], r['node']) for r in status['verdict']['refused']]}")
             judge.note(f"node {node.number} is {status['verdict']['tone']}: {status['verdict']['clients']}")
             claimed |= self.claims(status, networks)
         unserved = (claimed | self.promised) - self.served_in(sorted(claimed | self.promised))
