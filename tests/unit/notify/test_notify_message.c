@@ -31,6 +31,7 @@ static struct arena arena;
 static struct status status;
 static struct notify_alerts alerts;
 static struct schedule schedule;
+static struct marks peer_marks = { .node = 3 };
 static struct message_context context = {
     &status, "https://10.0.0.2:8443/", &arena, 1800000000000
 };
@@ -64,6 +65,7 @@ static void load(const char *changes)
     status_read(&status_shape, json, &arena, &status);
     json_decref(json);
     memset(&schedule, 0, sizeof schedule);
+    peer_marks.n = 0;
 }
 
 static void find(void)
@@ -79,6 +81,7 @@ static int pass(int limit, struct schedule_batch *ret_batch)
     int passed = -1;
 
     find();
+    in.peers = (struct marks_peers){ 2, 1, &peer_marks };
     in.n_alerts = notify_select_alerts(&alerts, &everything, list);
     do {
         in.now_ms += 1000;
@@ -539,13 +542,53 @@ TEST(off_for_now_gives_people_one_message)
     }
 }
 
-TEST(a_node_that_waits_for_its_partner_does_not_report_it_yet)
+TEST(people_hear_late_of_a_partner_that_a_node_has_not_reached_since_its_start)
 {
-    load("{'majority': false, 'outage': {'asks_partner': true}}");
-    status.members.n = 2;
-    assert_silence(45);
-    status.outage.asks_partner = false;
-    assert_string_equal(next_message(1).items[0].kind, "no-majority");
+    for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
+        load("{'majority': false, 'outage': {'restarted': true, 'asks_partner': true}}");
+        status.members.n = 2;
+        schedule.is_for_people = is_for_people;
+        assert_silence(5);
+        status.outage = (struct status_outage){ .restarted = true, .serves = true };
+        assert_string_equal(next_message(is_for_people ? 115 : 5).items[0].kind, "no-majority");
+    }
+}
+
+/* Lets the peer have the alert @kind about the member at @index. */
+static void let_peer_have(enum alert_kind kind, unsigned index)
+{
+    const uint32_t key = notify_member_key(kind, &status.members.at[index]);
+
+    marks_add(&peer_marks, (struct mark){ key, MARK_FIRING, 0 });
+}
+
+TEST(a_node_that_hears_one_with_quorum_leaves_the_message_to_that)
+{
+    for (int has_receiver = 0; has_receiver < 2; has_receiver++) {
+        load("{'majority': false}");
+        status.members.at[2].majority = schedule.is_for_people = true;
+        if (has_receiver) {
+            let_peer_have(ALERT_IS_NODE_STALLED, 1);
+            assert_silence(600);
+        } else {
+            assert_string_equal(next_message(120).items[0].kind, "no-majority");
+        }
+    }
+}
+
+TEST(a_node_that_a_peer_cannot_reach_is_not_also_said_to_lag)
+{
+    for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
+        load("{}");
+        status.members.at[0].fresh = status.members.at[0].stalled = true;
+        schedule.is_for_people = is_for_people;
+        let_peer_have(ALERT_IS_NODE_SILENT, 0);
+        if (is_for_people) {
+            assert_silence(600);
+        } else {
+            assert_string_equal(next_message(120).items[0].kind, "node-stalled");
+        }
+    }
 }
 
 TEST(people_hear_of_a_silent_network_only_after_its_lease_time)
@@ -586,7 +629,7 @@ static const char *sift(const struct marks_peers *peers, uint64_t *ret_last)
                       " {'sequence': 3, 'kind': 'database-rebuilt', 'node': 3}]"),
     };
 
-    told_sift(&(struct told_context){ &status, &schedule, peers, &arena }, &rows);
+    told_sift(&(struct told_context){ &status, &schedule, peers }, &rows);
     *ret_last = rows.last;
 
     const char *text = message_of_events(&context, rows.list, rows.n_total, false).text;
@@ -647,6 +690,19 @@ TEST(a_takeover_that_was_too_short_for_an_alert_says_when_it_was)
     assert_null(strstr(sift(&peers, &last), "in place of"));
 }
 
+TEST(people_do_not_hear_that_the_backup_has_answered_a_client_that_was_refused)
+{
+    const struct marks_peers peers = { 2, 0, NULL };
+    struct event_rows rows = {
+        .list = parse("[{'sequence': 1, 'kind': 'backup-answering', 'node': 3, 'main': '1',"
+                      "  'was-refused': 'yes'}]"),
+    };
+
+    load("{}");
+    told_sift(&(struct told_context){ &status, &schedule, &peers }, &rows);
+    assert_true(rows.list == NULL && rows.last == 1);
+}
+
 TEST(a_backup_that_answers_beside_the_main_server_names_the_client)
 {
     json_t *events =
@@ -689,11 +745,14 @@ int main(void)
         cmocka_unit_test(the_all_clear_has_the_title_of_the_outage),
         cmocka_unit_test(an_end_is_not_left_to_a_cause_that_people_were_not_told),
         cmocka_unit_test(off_for_now_gives_people_one_message),
-        cmocka_unit_test(a_node_that_waits_for_its_partner_does_not_report_it_yet),
+        cmocka_unit_test(people_hear_late_of_a_partner_that_a_node_has_not_reached_since_its_start),
+        cmocka_unit_test(a_node_that_hears_one_with_quorum_leaves_the_message_to_that),
+        cmocka_unit_test(a_node_that_a_peer_cannot_reach_is_not_also_said_to_lag),
         cmocka_unit_test(people_hear_of_a_silent_network_only_after_its_lease_time),
         cmocka_unit_test(people_get_no_warning_that_only_follows_from_another),
         cmocka_unit_test(people_get_no_event_that_an_alert_has_told),
         cmocka_unit_test(a_takeover_that_was_too_short_for_an_alert_says_when_it_was),
+        cmocka_unit_test(people_do_not_hear_that_the_backup_has_answered_a_client_that_was_refused),
         cmocka_unit_test(a_backup_that_answers_beside_the_main_server_names_the_client),
     };
 

@@ -339,7 +339,7 @@ static void start_delivery(
         return;
     }
     if (s->is_for_people) {
-        told_sift(&(struct told_context){ status, s, peers, &d->arena }, &events);
+        told_sift(&(struct told_context){ status, s, peers }, &events);
     }
     if (events.list == NULL) {
         (void)schedule_events_sent(s, events.last, NULL);

@@ -38,6 +38,19 @@ uint32_t notify_key(enum alert_kind kind, long long node, const char *network, c
     return (uint32_t)hash64(bytes_of_text(text), 0);
 }
 
+uint32_t notify_member_key(enum alert_kind kind, const struct status_member *member)
+{
+    struct arena arena;
+
+    arena_init(&arena);
+
+    const uint32_t key =
+        notify_key(kind, member->node, NULL, advice_address(&arena, member->address));
+
+    arena_deinit(&arena);
+    return key;
+}
+
 static uint32_t key_of(const struct status_alert *a)
 {
     return notify_key(alert_kind_named(a->kind), a->node, a->network, a->subject);
@@ -50,8 +63,7 @@ static int64_t delay_of(
     bool has_left = member != NULL && (member->leaving || member->draining);
 
     if (delay == ALERT_DELAY_NO_QUORUM) {
-        /* The partner may be serving everybody behind a port that does not forward yet. */
-        return status->outage.asks_partner ? NOTIFY_WARNING_MS : NOTIFY_NO_QUORUM_MS;
+        return NOTIFY_NO_QUORUM_MS;
     }
     if (delay == ALERT_DELAY_SETUP) {
         return NOTIFY_SETUP_MS;
@@ -77,6 +89,33 @@ static int64_t lease_ms_of(const struct status *status, const char *network)
     return ms < NOTIFY_UNHEARD_MAX_MS ? ms : NOTIFY_UNHEARD_MAX_MS;
 }
 
+static bool hears_node_with_quorum(const struct status *status)
+{
+    for (unsigned i = 0; i < status->members.n; i++) {
+        if (status->members.at[i].fresh && status->members.at[i].majority) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The others may be serving everybody: one that has quorum, or one that this node has not reached
+ * since its start, as behind a switch port that does not forward yet. */
+static void set_no_quorum(const struct status *status, struct notify_alert *ret)
+{
+    const struct status_member *self = status_member_of(status, status->node);
+    const struct status_outage *o = &status->outage;
+
+    if (o->asks_partner || (o->restarted && o->serves)) {
+        ret->people_delay_ms = NOTIFY_WARNING_MS;
+    }
+    if (self != NULL && hears_node_with_quorum(status)) {
+        ret->seen_as[0] = notify_member_key(ALERT_IS_NODE_SILENT, self);
+        ret->seen_as[1] = notify_member_key(ALERT_IS_NODE_STALLED, self);
+        ret->people_delay_ms = NOTIFY_WARNING_MS;
+    }
+}
+
 static void set_for_people(
     const struct status *status, const struct status_alert *a, struct notify_alert *ret)
 {
@@ -95,7 +134,13 @@ static void set_for_people(
         ret->is_in_end_of_cause = true;
     }
     ret->is_start_unknown = kind == ALERT_IS_NODE_SILENT && member != NULL && member->age_ms < 0;
-    ret->people_delay_ms = kind == ALERT_IS_NO_LINK ? lease_ms_of(status, ret->network) : 0;
+    if (kind == ALERT_IS_NO_MAJORITY) {
+        set_no_quorum(status, ret);
+    } else if (kind == ALERT_IS_NO_LINK) {
+        ret->people_delay_ms = lease_ms_of(status, ret->network);
+    } else if (kind == ALERT_IS_NODE_STALLED && member != NULL) { /* the leader may not reach it */
+        ret->seen_as[0] = notify_member_key(ALERT_IS_NODE_SILENT, member);
+    }
 }
 
 void notify_convert(

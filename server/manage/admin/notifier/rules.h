@@ -25,6 +25,9 @@ struct notify_alerts {
 /* Returns what identifies an alert on all nodes. The arguments are members of its status_alert. */
 uint32_t notify_key(enum alert_kind kind, long long node, const char *network, const char *subject);
 
+/* The same for an alert about @member. */
+uint32_t notify_member_key(enum alert_kind kind, const struct status_member *member);
+
 /* Copies what a message needs of @a, an alert of @status at the wall-clock time @now. */
 void notify_convert(
     const struct status *status,

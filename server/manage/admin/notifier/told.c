@@ -6,7 +6,6 @@
 #include "base/own.h"
 #include "server/manage/admin/common/event_text.h"
 #include "server/manage/admin/notifier/rules.h"
-#include "server/manage/admin/status/advice.h"
 #include "server/services/json/member.h"
 
 enum { LEASE_MS = 3000 }; /* by then, a client that got an offer has a lease, and so a name */
@@ -59,6 +58,9 @@ static enum schedule_told told_of(const struct told_context *c, const json_t *ev
     const struct status_member *m = status_member_of(c->status, node);
     const char *network = member_text(event, "network");
 
+    if (event_is_kind(event, "backup-answering") && json_object_get(event, "was-refused") != NULL) {
+        return TOLD_ALREADY; /* the client's long wait was no fault of the main server */
+    }
     if (event_is_kind(event, "backup-answering") &&
         llabs(c->schedule->wall_ms - event_number(event, "at_ms")) < LEASE_MS) {
         return TOLD_PERHAPS;
@@ -70,11 +72,10 @@ static enum schedule_told told_of(const struct told_context *c, const json_t *ev
         return TOLD_ALREADY;
     }
 
-    const char *address = advice_address(c->arena, m->address);
     enum schedule_told told =
-        better_of(TOLD_NOT, c, notify_key(ALERT_IS_NO_MAJORITY, node, NULL, NULL), event);
+        better_of(TOLD_NOT, c, notify_member_key(ALERT_IS_NO_MAJORITY, m), event);
 
-    told = better_of(told, c, notify_key(ALERT_IS_NODE_SILENT, node, NULL, address), event);
+    told = better_of(told, c, notify_member_key(ALERT_IS_NODE_SILENT, m), event);
     for (unsigned i = 0; i < c->schedule->n; i++) {
         const struct notify_alert *a = &c->schedule->entries[i].alert;
 

@@ -15,7 +15,6 @@ struct told_context {
     const struct status *status;
     const struct schedule *schedule;
     const struct marks_peers *peers;
-    struct arena *arena;
 };
 
 /* Takes the events that need no message out of @rows. If an alert may yet tell one, @rows ends

@@ -1,5 +1,7 @@
 #include "server/services/notify/schedule/schedule.h"
 
+#include "base/own.h"
+
 /*
  * When messages are sent. MONITORING.md has the delays of alerts, and pace.h the rate limits and
  * the retries after a failure.
@@ -184,10 +186,27 @@ void schedule_restore(struct schedule *s, const struct notify_alert *alert, uint
 
 /* ---- What is due */
 
-static void observe(struct schedule *s, const struct notify_alert *alert, int64_t step_ms)
+static bool is_told_by_peer(
+    const struct schedule *s, const struct notify_alert *alert, const struct marks_peers *peers)
+{
+    for (unsigned i = 0; i < ARRAY_LENGTH(alert->seen_as) && alert->seen_as[i] != 0; i++) {
+        if (marks_find(peers, s->receiver ^ alert->seen_as[i], MARK_READY).is_firing) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void observe(
+    struct schedule *s,
+    const struct notify_alert *alert,
+    const struct marks_peers *peers,
+    int64_t step_ms)
 {
     struct schedule_entry *e = find(s, alert->key);
-    const bool is_inhibited = alert->is_inhibited || (s->is_for_people && alert->adds_nothing);
+    const bool is_inhibited =
+        alert->is_inhibited ||
+        (s->is_for_people && (alert->adds_nothing || is_told_by_peer(s, alert, peers)));
 
     e = e == NULL ? add(s) : e;
     if (e == NULL) {
@@ -343,7 +362,7 @@ void schedule_update(struct schedule *s, const struct schedule_input *in)
         s->entries[i].is_present = false;
     }
     for (unsigned i = 0; i < in->n_alerts; i++) {
-        observe(s, in->alerts[i], step_ms);
+        observe(s, in->alerts[i], &in->peers, step_ms);
     }
     for (unsigned i = 0; i < s->n; i++) {
         update_entry(s, &s->entries[i], in, step_ms);

@@ -15,7 +15,8 @@
  * about another node now, or it has been away and is back to stay.
  *
  * People get one message for a failure, and one for its end. So an alert that follows from another
- * is sent to them only if it says more about the clients, and ends silently with its cause.
+ * is sent to them only if it says more about the clients, and ends silently with its cause. If the
+ * nodes see one failure as different alerts, as when one line between them is cut, one tells it.
  * Programs and webhooks get every alert.
  *
  * Each second, call schedule_update(), and then schedule_next() unless a delivery is in progress.
@@ -56,6 +57,7 @@ struct notify_alert {
     bool is_in_end_of_cause; /* the message with the end of its cause tells it */
     bool is_start_unknown;   /* it may be much older than this node's process */
     int64_t people_delay_ms; /* 0: `delay_ms` */
+    uint32_t seen_as[2];     /* the keys of the alerts by which a peer would tell it; 0: none */
 };
 
 enum schedule_news {
