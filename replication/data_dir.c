@@ -29,6 +29,7 @@
  *   entries that this node has lost in one.
  * - `addresses`: the peers' IP and MAC addresses in the served networks, so that no client gets the
  *   address of a node that is down; and their host names, for alerts.
+ * - `relays`: which relays reach which nodes, for the status of the last node; it may be deleted.
  * - `places`: the peers' last listening addresses, in case all nodes are renumbered.
  * - `keys`: the peers' public keys that were seen with a valid certificate.
  * - `config/`: with `tls: auto`: the node's keys and certificates, its copy of the roster

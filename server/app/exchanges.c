@@ -61,6 +61,7 @@ int app_exchanges_open(struct app *a)
         return APP_INTERNAL;
     }
     app_addresses_open(a);
+    app_relays_open(a);
     return 0;
 }
 

@@ -5,6 +5,7 @@
 #include <uv.h>
 
 #include "base/event.h"
+#include "base/log.h"
 #include "replication/event_log.h"
 #include "replication/peer/host.h"
 #include "server/app/app.h"
@@ -18,6 +19,7 @@
 #include "server/dhcp/io/udp6.h"
 #include "server/dhcp/io/watch.h"
 #include "server/dhcp/policy/monitor/conflict.h"
+#include "server/dhcp/policy/monitor/evidence.h"
 #include "server/dhcp/policy/peer_addresses.h"
 #include "server/manage/admin/admin.h"
 #include "server/manage/admin/http/file_stamp.h"
@@ -103,6 +105,14 @@ struct side_services {
     struct instant retry_at; /* monotonic */
 };
 
+struct relays_file {
+    uint64_t written, visited; /* hashes of the lines: of the file, and of this round so far */
+    struct log_limit limit;
+    uv_work_t writer;
+    char *text; /* the writer's; NULL: none is at work */
+    size_t n;
+};
+
 struct app {
     const char *config_path;
     bool is_of_setup;     /* nobody has named that file, and it is the one in the home */
@@ -166,6 +176,7 @@ struct app {
     struct ip6 own_addresses6[GOSSIP_ADDRESSES_MAX]; /* this host's; the gossip points here */
     uv_work_t address_writer;
     bool has_new_addresses, is_writing_addresses;
+    struct relays_file relays;
 
     struct outage_forecast forecast;
     struct first_settings first;
@@ -323,6 +334,12 @@ void app_networks_tick(struct app *a);
 /* evidence.c: what the firewall blocks, and the routes to relays. */
 tap_blocked app_evidence_blocked;
 void app_evidence_tick(struct app *a);
+
+/* relays.c: which relays reach which nodes, over a restart */
+void app_relays_open(struct app *a); /* call after app_exchanges_open() */
+/* A round visits every path. Its end writes the file, if that differs. */
+void app_relays_visit(struct app *a, const struct path *p);
+void app_relays_end_round(struct app *a);
 
 /* routers.c: kernel routes for delegated prefixes, leasequery and Router Advertisements */
 int app_routers_open(struct app *a); /* 0 or an app_exit */

@@ -10,12 +10,14 @@ import collections
 import contextlib
 import json
 import os
+import pathlib
 import subprocess
 import time
 
 import faults
 import pytest
 from conftest import LEASEHOLD, ask_for_text, name_host, network, no_crash, offline_ca_lab
+from for_now import go_on_alone
 from lab import PATIENCE_S, wait_for
 from receiver_servers import WebServer
 from segments import Segment, served
@@ -355,6 +357,38 @@ def test_each_relay_is_judged_by_itself():
         s.relays = {right: list(s.macs)}
         ask_until(lab, [s], lambda status, _: not status["refused_relays"])
         no_crash(lab)
+
+
+def test_the_last_node_knows_of_a_lone_relay_after_each_restart():
+    """Two routers relay `both`, and one relays `lone`. It may have failed with node 1, until it passes on a request."""
+    def doubts(status):
+        return {s["network"]: s["only_relay"] for s in status.get("service", []) if s["relay_may_be_down"]}
+
+    def assert_doubt():
+        status = last.wait_until(lambda now: doubts(now) and "only relay is down" in now["verdict"]["clients"] and now)
+        assert doubts(status) == {"lone": f"{lone.far}1"}
+        assert status["verdict"]["tone"] != "calm" and len(service_of(status, "both")["relays"]) == 2
+
+    with offline_ca_lab(2) as lab:
+        both, lone = Segment(lab, 1, 4, "both", True), Segment(lab, 2, 4, "lone", True)
+        both.relays[f"{both.far}2"] = list(both.macs)
+        last = lab.nodes[2]
+        start(lab, [both, lone])
+        ask_until(lab, [both, lone], lambda status, _: service_of(status, "lone")["only_relay"])
+        kept = pathlib.Path(last.folder, "data/relays")
+        assert wait_for(lambda: kept.exists() and len(kept.read_text().splitlines()) == 6)
+        kill_the_first(lab)
+        assert_doubt()
+        written_ns = kept.stat().st_mtime_ns
+        last.kill()
+        last.start()
+        assert wait_for(lambda: doubts(last.status()))
+        go_on_alone(last)
+        assert_doubt()
+        assert lone.serves(PATIENCE_S)
+        last.wait_until(lambda status: not doubts(status))
+        assert kept.stat().st_mtime_ns == written_ns
+        no_crash(lab, killed=[1])
 
 
 def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses():

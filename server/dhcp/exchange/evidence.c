@@ -155,10 +155,12 @@ static void note_skipped(struct exchanges *x, struct path *p, struct instant now
 void exchange_evidence_tick(
     struct exchanges *x, const struct serving_view *members, struct instant now)
 {
+    /* A new database has no settings yet, and the remembered relays wait for them. */
+    const bool has_settings = network_map_version(store_map(x->store)) > 0;
     struct path *p = NULL;
 
     x->self = members->self;
-    for (unsigned i = 0; (p = evidence_at(x->evidence, i)) != NULL;) {
+    for (unsigned i = 0; has_settings && (p = evidence_at(x->evidence, i)) != NULL;) {
         const bool is_recent = p->source != 0 && now.ms - p->received_at.ms <= EVALUATED_MS;
 
         if (network_map_by_name(store_map(x->store), p->key.network) == NULL) {
