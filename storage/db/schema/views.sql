@@ -194,7 +194,14 @@ SELECT
 FROM (
     SELECT 'unrecorded' AS reason, node, from_ms, until_ms FROM history_gap
     UNION ALL
-    SELECT 'recovered', NULL, window_from_ms, window_until_ms FROM recovery
+    SELECT 'recovered', NULL, window_from_ms, window_until_ms FROM recovery WHERE window_until_ms != 0
+    UNION ALL
+    -- Several nodes must restore the same rows, so theirs has no times. The gap is the step by which their first leader corrects the time.
+    SELECT 'recovered', NULL, from_ms, max(from_ms, coalesce(until_ms, 0)) FROM (
+        SELECT
+            r.since_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= r.since_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS from_ms,
+            (SELECT w.since_ms + w.offset_ms FROM wall AS w WHERE w.since_ms BETWEEN r.since_ms + 1 AND r.since_ms + 60000 ORDER BY w.since_ms LIMIT 1) AS until_ms
+        FROM recovery AS r WHERE window_until_ms = 0)
     UNION ALL
     SELECT 'deleted', NULL, NULL, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)
     FROM (SELECT ended_at_ms FROM (SELECT id, ended_at_ms FROM lease_history ORDER BY id LIMIT 4097) AS h
