@@ -91,10 +91,14 @@ static void notice_leader(struct replica *r, struct instant now)
 static void notice_peer(struct replica *r, unsigned i, struct instant now)
 {
     struct event_latch *l = &r->notices.peer_down[i];
+    const struct member *m = &r->status.members[i];
 
     if (event_latch_update(l, !status_is_fresh(&r->status, i, now), now)) {
         event_raise(
-            l->is_on ? EVENT_PEER_DOWN : EVENT_PEER_UP, "peer=%u", r->status.members[i].node);
+            l->is_on ? EVENT_PEER_DOWN : EVENT_PEER_UP,
+            "peer=%u%s",
+            m->node,
+            m->has_reported ? "" : " heard=no"); /* so it may have failed long before */
     }
 }
 

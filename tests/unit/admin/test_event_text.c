@@ -121,6 +121,7 @@ TEST(nodes_go_by_their_hosts_also_when_they_have_left)
         said("backup-answering", "network=lan"), "gw-b answered a client in lan as the backup.");
     assert_string_equal(said("peer-down", "peer=1"), "gw-a (node 1) became unreachable.");
     assert_string_equal(said("peer-down", "peer=3"), "Node 3 became unreachable.");
+    assert_string_equal(said("peer-down", "peer=3 heard=no"), "Node 3 could not be reached.");
     nodes.n = 0;
 }
 

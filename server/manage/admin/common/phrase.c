@@ -13,6 +13,11 @@ static size_t write_value(const json_t *value, char *out, size_t size)
     return (size_t)snprintf(out, size, "%s", json_is_string(value) ? json_string_value(value) : "");
 }
 
+static bool is_set(const json_t *value)
+{
+    return json_is_true(value) || json_is_integer(value) || json_string_length(value) > 0;
+}
+
 static size_t write_node(
     const json_t *values, const json_t *node, bool is_first, char *out, size_t size)
 {
@@ -20,6 +25,9 @@ static size_t write_node(
 
     if (write_value(node, number, sizeof number) == 0) {
         return 0;
+    }
+    if (is_set(json_object_get(values, PHRASE_FORMER_NODES))) {
+        return (size_t)snprintf(out, size, "%s former node %s", is_first ? "The" : "the", number);
     }
 
     const json_t *name = json_object_get(json_object_get(values, PHRASE_NODE_NAMES), number);
@@ -36,11 +44,6 @@ static size_t write_key(const json_t *values, const char *key, size_t n, char *o
             values, json_object_getn(values, key + 1, n - 1), key[0] == '^', out, size);
     }
     return write_value(json_object_getn(values, key, n), out, size);
-}
-
-static bool is_set(const json_t *value)
-{
-    return json_is_true(value) || json_is_integer(value) || json_string_length(value) > 0;
 }
 
 const char *phrase_write(const char *pattern, const json_t *values, char out[PHRASE_MAX])

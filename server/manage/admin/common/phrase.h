@@ -15,6 +15,8 @@
  * start of a sentence.
  */
 #define PHRASE_NODE_NAMES "node names" /* the key of an object with the names by number */
+/* The key of a flag: the numbers are from before a restore, and may now be those of other hosts. */
+#define PHRASE_FORMER_NODES "of former nodes"
 
 enum { PHRASE_MAX = 1000 };
 

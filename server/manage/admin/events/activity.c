@@ -9,6 +9,7 @@
 #include "server/config/values.h"
 #include "server/manage/admin/common/event_text.h"
 #include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/common/phrase.h"
 #include "server/manage/admin/common/recent_events.h"
 #include "server/manage/admin/events/removed_reservation.h"
 #include "server/manage/admin/leases/oui.h"
@@ -37,12 +38,18 @@ static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS 
     " WHERE version <= (SELECT unaudited FROM wanted) AND " condition              \
     " ORDER BY version DESC LIMIT (SELECT n FROM wanted))) AND (SELECT unaudited FROM wanted)"
 
+/* An event from before the last restore gets this column. A backup has no names of hosts. */
+#define FORMER_NODES                                                                            \
+    "iif(sequence < (SELECT sequence FROM " CLUSTER_EVENTS_SQL " AND kind = 'cluster-restored'" \
+    " ORDER BY at_ms DESC, sequence DESC LIMIT 1), 1, NULL) AS \"" PHRASE_FORMER_NODES "\""
+
 /* `wanted` has the number of rows, whether events without an author count, and the last log index
  * without an audit log. */
 /* clang-format off */
 static const char statement[] =
     "SELECT at, kind, node, fields, NULL AS author, NULL AS comment, NULL AS label, NULL AS address,"
-    " NULL AS network, NULL AS hw_address, NULL AS hostname, NULL AS value, sequence FROM events"
+    " NULL AS network, NULL AS hw_address, NULL AS hostname, NULL AS value, sequence,"
+    " " FORMER_NODES " FROM events"
     " WHERE sequence IN (SELECT sequence FROM " RECENT_EVENTS_SQL(
     "   (SELECT everything FROM wanted)"
     "   OR k IN ('settings-changed', 'level-raised', 'address-key-changed')", "(SELECT n FROM wanted)")
@@ -51,11 +58,12 @@ static const char statement[] =
     "  ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
     " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment, NULL,"
     " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value,"
-    " NULL FROM block_rows" NEWEST("block", "1") " AND origin = 'command'"
+    " NULL, NULL FROM block_rows" NEWEST("block", "1") " AND origin = 'command'"
     " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, NULL, label, NULL, NULL,"
-    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL FROM label_rows" NEWEST("label", "1")
+    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL, NULL FROM label_rows"
+    NEWEST("label", "1")
     " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, NULL, address, network,"
-    " hw_address, hostname, client_id, NULL FROM reservations"
+    " hw_address, hostname, client_id, NULL, NULL FROM reservations"
     NEWEST("reservation", "origin = 'command'") " AND origin = 'command'"
     " ORDER BY at DESC, sequence DESC LIMIT (SELECT n FROM wanted)";
 /* clang-format on */
@@ -327,9 +335,28 @@ static bool is_pause_of_setup(const json_t *values)
            strncmp(member_text(values, "author"), "set-up by ", strlen("set-up by ")) == 0;
 }
 
+static bool is_unheard(const json_t *values)
+{
+    return event_is_kind(values, "peer-down") && json_object_get(values, "heard") != NULL;
+}
+
+/* The restart of a recovery loses the events that have waited for quorum, and the recovery records
+ * only when the quorum was lost. In a pair, that row then tells of the other node, which the
+ * following request names. @list has event values, newest first. */
+static void name_lost_partners(json_t *list)
+{
+    for (size_t i = 1; i < json_array_size(list); i++) {
+        json_t *lost = json_array_get(list, i), *request = json_array_get(list, i - 1);
+
+        if (event_is_kind(request, "recovery-requested") && event_is_kind(lost, "quorum-lost")) {
+            (void)json_object_set(lost, "peer", json_object_get(request, "peer"));
+        }
+    }
+}
+
 /* Removes from the event values in @list, newest first, what another row tells in people's words.
  * A new series of numbers comes with a restore or a recovery, and the recovery of nodes that are
- * off for now follows the row of the person who has confirmed that. */
+ * off for now follows the row of the person who has confirmed that. So does their silence. */
 static void drop_machinery(json_t *list)
 {
     bool is_confirmed = false;
@@ -337,12 +364,12 @@ static void drop_machinery(json_t *list)
     for (size_t i = json_array_size(list); i-- > 0;) {
         const json_t *values = json_array_get(list, i);
 
-        if (event_is_kind(values, "recovery-requested") ||
+        if (event_is_kind(values, "recovery-requested") || event_is_kind(values, "peer-up") ||
             event_is_kind(values, "numbers-skipped")) {
             is_confirmed = json_object_get(values, "for-now") != NULL;
         }
         if (event_is_kind(values, "numbers-skipped") || is_pause_of_setup(values) ||
-            (is_confirmed && event_is_kind(values, "cluster-recovered"))) {
+            (is_confirmed && (event_is_kind(values, "cluster-recovered") || is_unheard(values)))) {
             (void)json_array_remove(list, i);
         }
     }
@@ -363,6 +390,7 @@ static void answer_activity(
         (void)json_array_set_new(list, i, event_values(json_array_get(list, i)));
     }
     drop_machinery(list);
+    name_lost_partners(list);
     names = rows_of(request, answer, names_sql(list));
     if (names == NULL) {
         return;
@@ -370,9 +398,6 @@ static void answer_activity(
     oui_refresh();
     node_hosts_fetch(request->calls, &nodes);
     for (size_t i = 0; i < json_array_size(list); i++) {
-        if (event_is_kind(json_array_get(list, i), "cluster-restored")) {
-            nodes.n = 0; /* before it, the numbers were those of other hosts */
-        }
         (void)json_array_set_new(
             list, i, entry_of(request, json_array_get(list, i), names, &nodes));
     }
