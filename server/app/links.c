@@ -142,6 +142,7 @@ void app_links_tick(struct app *a)
 
     if (changes != a->links_follow && app_auto_links_follow(a)) {
         a->links_follow = changes;
+        udp_refresh(a->udp); /* until then, the interface of a new link counts as missing */
     }
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
         struct udp_link_status status = udp_link_status(a->udp, i);

@@ -2,6 +2,7 @@
 
 Node 3 has a list of links, and goes by it alone.
 """
+import concurrent.futures
 import fcntl
 import json
 import os
@@ -77,7 +78,11 @@ def test_a_new_network_is_served_whichever_comes_first_its_settings_or_an_interf
     assert lease_of_a_guest(lab).server_id == "172.20.0.9"
     assert wait_for(lambda: has_service_address(lab, first))
 
-    lab.plug(second.namespace, "guests0", "guests", "172.20.0.2/24")
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        first_seen = pool.submit(wait_for, lambda: [n for n in second.status()["networks"] if n["network"] == "guests"],
+                                 interval=0.005)
+        lab.plug(second.namespace, "guests0", "guests", "172.20.0.2/24")
+        assert not first_seen.result()[0]["missing"]
     assert has_links(second, lan="lan0", guests="guests0")
     assert wait_for(lambda: has_service_address(lab, second) and not has_service_address(lab, first))  # by the thresholds
     assert has_links(third, lan="lan0")
