@@ -218,10 +218,12 @@ void rollback_nonmember_status_received(
     const struct reached own = { .dir = r->config.incarnation,
                                  .committed = s->reached.committed,
                                  .committed_term = s->reached.committed_term };
+    /* It has stored nothing for the new cluster, and learns of the voters only after the log. */
+    const bool began_fenced = r->config.is_fenced && r->loaded.index == 0;
     unsigned n_reported;
 
     rollback_status_received(r, node, s);
-    if (count_others(r, &n_reported) == 0 && !replica_is_fenced(r)) {
+    if (count_others(r, &n_reported) == 0 && !began_fenced) {
         check_own_log(r, &own);
     }
 }

@@ -108,6 +108,23 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         no_crash(lab, killed=[1])
 
 
+def test_a_founder_that_rejoins_slowly_is_not_taken_for_rolled_back():
+    """Its node.yaml names no other voter, so it knows of none while it stores its first snapshot."""
+    with usual_lab() as lab:
+        founder, second, survivor = lab.nodes.values()
+        faults.make_failing(lab, founder)
+        founder.environment["DISK_FOLDER"] = "/var/lib/leasehold"
+        lab.start(network_with_names())
+        lab.kill(founder, second)
+        assert wait_for(lambda: recover(survivor, "--yes")[0] == 0, 2 * PATIENCE_S, 0.5)
+        founder.start()
+        assert wait_for(lambda: is_fenced(founder))
+        faults.set_disk(founder, -400)
+        survivor.ctl("node", "rejoin", "1")
+        assert wait_for(founder.is_ready, 2 * PATIENCE_S)
+        assert "folder-put-back" not in founder.log_text()
+
+
 def test_a_recovery_waits_and_is_not_refused_from_the_moment_that_the_status_says_no_quorum():
     with usual_lab(nodes=2) as lab:
         lab.start()
