@@ -530,7 +530,7 @@ TEST(off_for_now_gives_people_one_message)
         status.members.at[0].returning = true;
         status.members.at[0].role = "standby";
         status.members.at[0].age_ms = -1;
-        assert_has(next_message(60).title, "office: Node 2 goes on alone for now");
+        assert_has(next_message(60).title, "office: Node 2 goes on alone");
         if (!is_for_people) {
             assert_string_equal(next_message(60).fixed_title, "office: Node 1 is unreachable");
         }

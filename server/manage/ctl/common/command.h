@@ -59,7 +59,7 @@ enum ctl_exit {
     X(BY, "by", 0, "MARK", "match by hw-address (default) or client-id")                                  \
     X(EDIT_SETTINGS, "edit-settings", 0, NULL, "edit the settings although they are kept in a file")      \
     X(DRY_RUN, "dry-run", 0, NULL, "change nothing; show what would happen to the clients")               \
-    X(FOR_NOW, "for-now", 0, NULL, "the other nodes will come back, and then rejoin by themselves")       \
+    X(FOR_NOW, "for-now", 0, NULL, "the other nodes are off, and rejoin by themselves when they start")   \
     X(PARTIAL, "partial", 0, NULL, "continue if some parts are refused")                                  \
     X(UPDATE, "update", 0, NULL, "also change the reservations that differ from their rows")              \
     X(STRICT, "strict", 0, NULL, "fail if the file contains a line that cannot be read")                  \
