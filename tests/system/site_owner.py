@@ -146,7 +146,7 @@ class Owner:
         runs_out = any(spare["lent"] and not spare["left"] for spare in status["spares"])
         if runs_out or not (service == PAIR_ALONE or service == FULL and site.is_in_touch(node)):
             return {"red", "warning", "calm"}  # the hosts show whether it may be calm
-        others = {alert["kind"] for alert in status["alerts"]} & {*WORSE, "clock-differs"}
+        others = {alert["kind"] for alert in status["alerts"]} & {*WORSE, "clock-differs", *["node-stalled"] * bool(site.cuts)}
         has_more = lacks_relay or status["verdict"]["refused"] or others
         return {"calm", "warning"} if has_more else {"calm", "ok"} if site.cuts else {"calm"}
 

@@ -522,6 +522,36 @@ TEST(an_end_is_not_left_to_a_cause_that_people_were_not_told)
     assert_has(next_message(60).title, "attic is back");
 }
 
+TEST(a_node_that_is_removed_is_not_said_to_be_back)
+{
+    load("{}");
+    (void)next_message(120);
+    status.members.at++;
+    status.members.n--;
+
+    const struct notification n = next_message(60);
+
+    assert_has(n.title, "office: Node 1 has been taken out of the cluster");
+    assert_has(n.fixed_title, "office: Resolved: Node 1 is unreachable");
+}
+
+TEST(a_node_that_stands_back_is_not_said_to_rejoin_by_itself)
+{
+    for (unsigned n_rivals = 0; n_rivals < 2; n_rivals++) {
+        load("{'rivals': [{'node': 1}]}");
+        status.rivals.n = n_rivals;
+        status.members.at[0].returning = true;
+        find();
+
+        const struct notify_alert *a = alerts.at;
+
+        while (strcmp(a->kind, "node-silent") != 0) {
+            assert_true(++a < alerts.at + alerts.n);
+        }
+        assert_int_equal(strstr(a->step, "rejoins by itself") == NULL, n_rivals);
+    }
+}
+
 TEST(off_for_now_gives_people_one_message)
 {
     for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
@@ -587,6 +617,7 @@ TEST(a_node_that_a_peer_cannot_reach_is_not_also_said_to_lag)
             assert_silence(600);
         } else {
             assert_string_equal(next_message(120).items[0].kind, "node-stalled");
+            assert_has(status.alerts.at[0].steps.at[1], "check that it reaches each of the other");
         }
     }
 }
@@ -744,6 +775,8 @@ int main(void)
         cmocka_unit_test(only_a_second_fault_of_the_same_node_comes_again),
         cmocka_unit_test(the_all_clear_has_the_title_of_the_outage),
         cmocka_unit_test(an_end_is_not_left_to_a_cause_that_people_were_not_told),
+        cmocka_unit_test(a_node_that_is_removed_is_not_said_to_be_back),
+        cmocka_unit_test(a_node_that_stands_back_is_not_said_to_rejoin_by_itself),
         cmocka_unit_test(off_for_now_gives_people_one_message),
         cmocka_unit_test(people_hear_late_of_a_partner_that_a_node_has_not_reached_since_its_start),
         cmocka_unit_test(a_node_that_hears_one_with_quorum_leaves_the_message_to_that),

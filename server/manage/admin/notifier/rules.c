@@ -220,11 +220,13 @@ bool notify_resolved(
     const struct status_member *member = status_member_of(status, a->node);
     const struct node_hosts nodes = advice_names(status);
     json_t *values = json_pack(
-        "{s:I, s:b, s:b, s:b}",
+        "{s:I, s:b, s:b, s:b, s:b}",
         "node",
         (json_int_t)a->node,
         "reachable",
         member != NULL && member->fresh,
+        "removed",
+        member == NULL,
         "pair",
         pair_partner(status) != 0,
         "alone",

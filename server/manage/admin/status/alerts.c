@@ -185,6 +185,7 @@ static bool is_stalled(const struct status_member *member)
 static void check_progress(struct alerts *a, const struct status_member *member)
 {
     if (is_stalled(member)) {
+        alerts_set_flag(a, "leaderless", member->fresh && !member->majority);
         alerts_raise(a, ALERT_IS_NODE_STALLED);
     }
 }
@@ -220,6 +221,16 @@ static void set_closed_holds(struct alerts *a, const struct status *status, long
     }
 }
 
+static bool is_rival(const struct status *status, long long node)
+{
+    for (unsigned i = 0; i < status->rivals.n; i++) {
+        if (status->rivals.at[i].node == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A stalled member keeps that alert during brief outages, so that it does not flap. */
 static void check_silent(struct alerts *a, const struct status *status, struct instant now)
 {
@@ -239,6 +250,7 @@ static void check_silent(struct alerts *a, const struct status *status, struct i
         alerts_set_flag(a, "missing", !member->returning && !verdict_is_joining(member));
         alerts_set_flag(a, "joining", !member->returning && verdict_is_joining(member));
         alerts_set_flag(a, "returning", member->returning);
+        alerts_set_flag(a, "stands_back", is_rival(status, member->node));
         set_closed_holds(a, status, member->node);
         alerts_raise(a, ALERT_IS_NODE_SILENT);
     }
