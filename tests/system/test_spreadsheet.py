@@ -212,6 +212,26 @@ def test_a_heading_without_a_word_for_an_address_replaces_none(lab, before, adde
     assert take(lab, f"MAC;Device IP\n{known}".encode(), "--update")[1].endswith("changed: 1\n")
 
 
+def test_a_heading_with_a_word_for_an_address_beats_mere_values(lab, added):
+    code, _, err = take(lab, f"Name,MAC,Host IP,iDRAC\npc,{A},{LAN}.61,{LAN}.71\ntv,{B},{LAN}.62,{LAN}.72\n".encode())
+    assert code == 0 and '"iDRAC", is ignored, although it could be the address' in err and added() == TWO
+
+
+@pytest.mark.parametrize("headings", ["Device IP;Last IP", "IP устройства;BMC IP", "LAN;Rack"], ids=range(3))
+def test_a_nightly_import_keeps_the_column_that_its_reservations_are_from(lab, added, headings):
+    def night(*addresses):
+        rows = (f"pc{n};{mac};{LAN}.{n};{'A1' if 'Rack' in headings else f'{LAN}.{n + 10}'}\n" for mac, n in zip((A, B, C), addresses))
+        return take(lab, f"Name;MAC;{headings}\n{''.join(rows)}".encode(), "--update")
+
+    assert take(lab, f"ip,mac\n{LAN}.61,{A}\n{LAN}.62,{B}\n".encode())[0] == 0
+    assert night(64, 65, 63)[0] == 1 and added() == TWO
+    code, _, err = night(61, 65, 63)
+    assert code == 0 and added() == [*ONE, (f"{LAN}.63", C), (f"{LAN}.65", B)], err
+    assert f'"{headings.split(";")[1]}", is ignored' in err
+    night(66, 67, 63)
+    assert added() == [*ONE, (f"{LAN}.63", C), (f"{LAN}.65", B)], "most rows differ"
+
+
 def test_no_new_reservation_goes_without_its_fixed_address(lab, added):
     for heading in "Fixed IP", "Адрес", "Статический IP", "DeviceIP", "Household IP", "Address (v4)":
         code, _, err = take(lab, f"Name;MAC;{heading}\npc;{A};{LAN}.61\ntv;{B};{LAN}.400".encode())

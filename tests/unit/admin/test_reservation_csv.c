@@ -183,6 +183,15 @@ TEST(of_two_columns_one_is_taken_only_for_a_reason)
         { "Golden IP;Gateway",        false, false },
         { "LAN;Last IP",              false, false },
         { "IP;New IP",                false, false },
+        { "Host IP;iDRAC",            false, false },
+        { "Device IP;iDRAC",          false, false },
+        { "IP устройства;Uplink",     false, false },
+        { "Адрес;LAN",                false, false },
+        { "HostIPv4;Last IP",         false, false },
+        { "Fixed IP;Server IP",       false, false },
+        { "eth0;BMC IP",              false, true  },
+        { "LAN;IPMI address",         false, true  },
+        { "Laserjet;Server IP",       false, true  },
         { "Server IP;BMC IP",         false, true  },
         { "LAN;BMC IP",               false, true  },
         { "LAN;iDRAC",                false, true  },
@@ -191,6 +200,8 @@ TEST(of_two_columns_one_is_taken_only_for_a_reason)
         { "Device;Старый MAC",        true,  false },
         { "Физический адрес;BSSID",   true,  false },
         { "MAC-адрес;BSSID",          true,  false },
+        { "Device MAC address;BSSID", true,  false },
+        { "Host MAC address;AP MAC",  true,  false },
         { "Server MAC;BMC MAC",       true,  true  },
         { "eth0;BMC MAC address",     true,  true  },
         { "Device;MAC точки доступа", true,  true  },
@@ -243,6 +254,10 @@ TEST(a_person_chooses_among_rivals)
     json_decref(row.fields);
     assert_null(reservation_csv_begin_with(&csv, text, 0, "address:0", NULL));
     assert_false(reservation_csv_has_column(&csv, "address"));
+    json_decref(reservation_csv_begin_with(
+        &csv, bytes_of_text(table_of("Prod;BMC IP", false)), 0, "ask", NULL));
+    assert_string_equal(csv.contested, "address");
+    assert_false(reservation_csv_take_likeliest(&csv, NULL));
     for (unsigned i = 0; i < ARRAY_LENGTH(wrong); i++) {
         json_t *fault = reservation_csv_begin_with(&csv, text, 0, wrong[i], NULL);
 

@@ -197,6 +197,23 @@ static bool is_decided(const struct reservation_csv *csv, const char *key)
     return is;
 }
 
+/* Returns true if a known heading of a host, its address or its MAC address begins with @word. */
+static bool begins_heading(const char *word)
+{
+    const struct reservation_column *const known[] = {
+        column_named("address"), column_named("hw-address"), column_named("hostname"), &client
+    };
+    char start[HEADING_MAX];
+    bool begins = false;
+
+    (void)snprintf(start, sizeof start, " %s", word);
+    for (unsigned i = 0; i < ARRAY_LENGTH(known); i++) {
+        begins |= strcasestr(known[i]->others, start) != NULL ||
+                  strcasestr(known[i]->vague, start) != NULL;
+    }
+    return begins;
+}
+
 /* Judges which columns could be for @key: those without a sure meaning, by their values of @kind,
  * and those that have it by a heading with unknown letters. */
 static void weigh(
@@ -206,6 +223,7 @@ static void weigh(
     size_t n_rows,
     enum csv_likeness *ret_each)
 {
+    const struct csv_sample sample = { &csv->header, csv->reader, n_rows, begins_heading };
     bool is_open[CSV_CELLS_MAX];
 
     for (unsigned i = 0; i < csv->header.n; i++) {
@@ -214,9 +232,9 @@ static void weigh(
         is_open[i] = c == NULL || has_key(csv, i, key) ||
                      (c->kind == CELL_VALUE && is_vague(c, &csv->header.cells[i]));
     }
-    csv_weigh((struct csv_sample){ &csv->header, csv->reader, n_rows }, is_open, kind, ret_each);
+    csv_weigh(sample, is_open, kind, ret_each);
     for (unsigned i = 0; i < csv->header.n; i++) {
-        ret_each[i] = has_key(csv, i, key) && ret_each[i] < CSV_NAMED ? CSV_NAMED : ret_each[i];
+        ret_each[i] = has_key(csv, i, key) && ret_each[i] < CSV_OF_HOST ? CSV_OF_HOST : ret_each[i];
     }
 }
 
@@ -229,28 +247,37 @@ static void take_by_values(
 {
     const bool is_open = !is_decided(csv, column->key);
     enum csv_likeness likeness[CSV_CELLS_MAX];
-    bool is_candidate[CSV_CELLS_MAX];
+    unsigned n = 0;
 
     weigh(csv, column->key, kind, is_open ? n_rows : RESERVATION_CSV_TITLE_MAX, likeness);
 
-    const unsigned n = csv_candidates(likeness, csv->header.n, is_candidate);
+    const enum csv_likeness best = csv_best(likeness, csv->header.n);
+    const bool has_heading = place_of(csv, column->key) >= 0;
+
+    for (unsigned i = 0; i < csv->header.n; i++) {
+        n += csv_is_candidate(likeness[i], best, csv->asks);
+    }
+
     const bool is_left_out = csv_column_is_extra(column) && !(n > 1 && csv->asks) &&
                              (csv->left_out & RESERVATION_CSV_FOUND_ADDRESSES) != 0;
 
     for (unsigned i = 0; i < csv->header.n; i++) {
+        const bool is_unnamed = likeness[i] == CSV_LIKELY || likeness[i] == CSV_OF_HOST;
+
         if (likeness[i] != CSV_UNLIKE && kind != CSV_OTHER && !is_chosen(csv, column->key)) {
             csv->could_be[i] = column->key;
         }
-        if (!is_open || !is_candidate[i]) {
+        if (!is_open || !csv_is_candidate(likeness[i], best, csv->asks)) {
             continue;
         }
         if (csv_column_is_extra(column)) {
             csv->extras |= RESERVATION_CSV_FOUND_ADDRESSES;
-            csv->is_sure |= n > 1 || likeness[i] > CSV_LIKELY;
+            csv->is_sure |= n > 1 || !is_unnamed;
         }
         if (!is_left_out && !has_key(csv, i, column->key)) {
             csv->columns[i] = column;
-            csv->is_unnamed[i] = likeness[i] == CSV_LIKELY && !csv->is_list;
+            csv->is_unnamed[i] = is_unnamed && !csv->is_list;
+            csv->is_second_best[i] = has_heading || likeness[i] < best;
         }
     }
 }
@@ -298,7 +325,7 @@ static void take_headings(struct reservation_csv *csv, bool by_values)
         csv->columns[i] =
             is_of_windows && c != NULL && strcmp(c->key, "client-id") == 0 ? &client : c;
         csv->could_be[i] = NULL;
-        csv->is_unnamed[i] = false;
+        csv->is_unnamed[i] = csv->is_second_best[i] = false;
     }
 }
 
@@ -466,6 +493,19 @@ static json_t *settle_rivals(struct reservation_csv *csv, unsigned a, unsigned b
         are_unknown ? key : "");
 }
 
+/* Returns the error for the first two columns that have the same key, or NULL. */
+static json_t *find_rivals(struct reservation_csv *csv)
+{
+    json_t *fault = NULL;
+
+    for (unsigned b = 0; b < csv->header.n; b++) {
+        for (unsigned a = 0; a < b && fault == NULL; a++) {
+            fault = settle_rivals(csv, a, b);
+        }
+    }
+    return fault;
+}
+
 /* Returns the first cell of column @i that is not empty. */
 static const char *example_of(
     const struct reservation_csv *csv, unsigned i, char out[CSV_QUOTED_MAX])
@@ -549,8 +589,6 @@ static void note_columns(const struct reservation_csv *csv, json_t *notes)
 /* Gives each cell of the header its column. Returns NULL, or an error message. */
 static json_t *take_columns(struct reservation_csv *csv, bool is_by_headings, const char *choices)
 {
-    json_t *fault = NULL;
-
     take_headings(csv, !is_by_headings);
 
     const bool has_address = place_of(csv, "address") >= 0;
@@ -572,11 +610,8 @@ static json_t *take_columns(struct reservation_csv *csv, bool is_by_headings, co
             csv->columns[b] = NULL;
         }
         csv->extras |= csv->columns[b] == &csv_column_second_mac ? RESERVATION_CSV_SECOND_MACS : 0;
-        for (unsigned a = 0; a < b && fault == NULL; a++) {
-            fault = settle_rivals(csv, a, b);
-        }
     }
-    return fault;
+    return find_rivals(csv);
 }
 
 json_t *reservation_csv_begin_with(
@@ -609,8 +644,32 @@ json_t *reservation_csv_begin_with(
     if (fault == NULL && (!names_client || (csv->is_list && !has_addresses && csv->chosen == 0))) {
         return json_string(no_header);
     }
-    note_columns(csv, notes);
+    if (fault == NULL) {
+        note_columns(csv, notes);
+    }
     return fault;
+}
+
+bool reservation_csv_take_likeliest(struct reservation_csv *csv, json_t *notes)
+{
+    /* The pairing of rows compares no IPv6 address of a host that has both kinds. */
+    if (csv->contested == NULL || csv->asks || strcmp(csv->contested, "address6") == 0) {
+        return false;
+    }
+    for (unsigned i = 0; i < csv->header.n; i++) {
+        if (csv->is_second_best[i] && has_key(csv, i, csv->contested)) {
+            csv->columns[i] = NULL;
+        }
+    }
+
+    json_t *fault = find_rivals(csv);
+    const bool is_settled = fault == NULL;
+
+    if (is_settled) {
+        note_columns(csv, notes);
+    }
+    json_decref(fault);
+    return is_settled;
 }
 
 json_t *reservation_csv_begin(

@@ -47,7 +47,7 @@ static const char words_of_others[] =
     "extern шлюз роутер коммутатор старый прежн внешн";
 static const char words_of_last[] = "last послед";
 static const char words_of_servers[] = "server сервер"; /* the host itself, or one that it uses */
-static const char words_of_address[] = "ip addr adres адрес";
+static const char words_of_address[] = "addr adres адрес"; /* beside "ip" */
 static const char words_of_fixed[] = "fix fest stati reserv assign статич физическ";
 
 /* Copies @heading, with small letters for the Russian capitals. */
@@ -115,6 +115,45 @@ bool csv_is_plain(struct bytes heading)
     return true;
 }
 
+/* Returns the length of the word at @text, which ends where a capital follows a small letter. */
+static size_t word_length(const char *text)
+{
+    size_t n = 0;
+
+    while ((is_letter(text[n]) || (uint8_t)text[n] >= 0x80) &&
+           (n == 0 || ascii_lower(text[n]) == text[n] || ascii_lower(text[n - 1]) != text[n - 1])) {
+        n++;
+    }
+    return n;
+}
+
+struct word_count {
+    unsigned n_known, n_unknown;
+};
+
+/* A single letter, as in "IPv4", counts as neither. */
+static struct word_count count_words(const struct csv_sample *sample, struct bytes heading)
+{
+    char text[TEXT_MAX] = "";
+    char word[TEXT_MAX];
+    struct word_count count = { 0 };
+
+    for (const char *at = folded(heading, text); *at != '\0';) {
+        const size_t n = word_length(at);
+
+        (void)snprintf(word, sizeof word, "%.*s", (int)n, at);
+
+        const bool is_known = strcasecmp(word, "ip") == 0 ||
+                              has_word(bytes_of_text(word), words_of_address) ||
+                              (n > 2 && sample->begins_heading(word));
+
+        count.n_known += is_known;
+        count.n_unknown += !is_known && n > 1;
+        at += n == 0 ? 1 : n;
+    }
+    return count;
+}
+
 /* --- columns --- */
 
 struct tally {
@@ -122,11 +161,13 @@ struct tally {
     unsigned n, n_new; /* cells, and those that differ from the one before */
 };
 
-static enum csv_likeness likeness_of(struct bytes heading, struct tally fit, struct tally unfit)
+static enum csv_likeness likeness_of(
+    struct bytes heading, struct word_count words, struct tally fit, struct tally unfit)
 {
     /* Most values fit, and differ from row to row, unlike those of a gateway. */
     const bool varies = 2 * fit.n_new > fit.n && fit.n_new >= unfit.n_new;
-    const bool is_named = has_word(heading, words_of_address);
+    const bool is_named = has_word(heading, "ip") || has_word(heading, words_of_address);
+    const bool is_of_server = has_word(heading, words_of_servers);
 
     if (csv_is_of_others(heading)) {
         return !varies                              ? CSV_UNLIKE
@@ -134,14 +175,21 @@ static enum csv_likeness likeness_of(struct bytes heading, struct tally fit, str
                                                     : CSV_LAST_SEEN;
     }
     /* One row cannot show that "DHCP server" is the same for all hosts. */
-    if (fit.n == 0 || (has_word(heading, words_of_servers) &&
-                       !(varies && (fit.n > 1 || is_named || has_word(heading, "mac"))))) {
+    if (fit.n == 0 ||
+        (is_of_server && !(varies && (fit.n > 1 || is_named || has_word(heading, "mac"))))) {
         return CSV_UNLIKE;
     }
-    if (has_word(heading, words_of_fixed)) {
-        return CSV_FIXED;
+    if (is_of_server && is_named) {
+        return CSV_OF_SERVER;
     }
-    return is_named ? CSV_NAMED : varies ? CSV_LIKELY : CSV_UNLIKE;
+    if (!is_of_server &&
+        (has_word(heading, words_of_fixed) || (is_named && words.n_unknown == 0))) {
+        return CSV_OWN;
+    }
+    return is_named            ? CSV_NAMED
+           : !varies           ? CSV_UNLIKE
+           : words.n_known > 0 ? CSV_OF_HOST
+                               : CSV_LIKELY;
 }
 
 void csv_weigh(
@@ -163,27 +211,29 @@ void csv_weigh(
         }
     }
     for (unsigned i = 0; i < header->n; i++) {
-        ret_each[i] = likeness_of(header->cells[i].text, tallies[i][0], tallies[i][1]);
+        const struct bytes heading = header->cells[i].text;
+
+        ret_each[i] =
+            likeness_of(heading, count_words(&sample, heading), tallies[i][0], tallies[i][1]);
     }
 }
 
-unsigned csv_candidates(const enum csv_likeness *each, unsigned n, bool *ret_each)
+enum csv_likeness csv_best(const enum csv_likeness *each, unsigned n)
 {
-    unsigned n_of[CSV_FIXED + 1] = { 0 };
-    unsigned n_candidates = 0;
+    enum csv_likeness best = CSV_UNLIKE;
 
     for (unsigned i = 0; i < n; i++) {
-        n_of[each[i]]++;
+        best = each[i] > best ? each[i] : best;
     }
-    /* "Fixed IP" beats a column that only has fitting values. "BMC IP" beats nothing, not even
-     * "Last IP", because its other word may name another device. */
-    const enum csv_likeness least = n_of[CSV_FIXED] > 0   ? CSV_NAMED
-                                    : n_of[CSV_NAMED] > 0 ? CSV_LAST_SEEN
-                                                          : CSV_LIKELY;
+    return best;
+}
 
-    for (unsigned i = 0; i < n; i++) {
-        ret_each[i] = each[i] >= least;
-        n_candidates += ret_each[i];
+bool csv_is_candidate(enum csv_likeness likeness, enum csv_likeness best, bool can_choose)
+{
+    /* "BMC IP" beats only a column that has nothing but fitting values, and not even "Last IP",
+     * because its other word may name another device. */
+    if (best == CSV_NAMED) {
+        return likeness >= CSV_LAST_SEEN && (likeness != CSV_LIKELY || can_choose);
     }
-    return n_candidates;
+    return likeness >= (best == CSV_OWN ? CSV_NAMED : CSV_OF_SERVER);
 }

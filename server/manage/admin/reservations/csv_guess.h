@@ -7,8 +7,8 @@
  * Judges which columns of a table could have the addresses or the MAC addresses of its hosts, by
  * their values and by the words of their headings. Pure.
  *
- * No list of words is complete, so an unknown word never decides between two columns: both remain
- * candidates, and a person has to choose.
+ * No list of words is complete. So if the headings of two columns both speak for them, an unknown
+ * word does not decide: both remain candidates, and a person has to choose.
  */
 enum csv_value { CSV_OTHER, CSV_IPV4, CSV_IPV6, CSV_MAC };
 
@@ -20,9 +20,11 @@ enum csv_likeness {
     CSV_UNLIKE,
     CSV_OF_OTHERS, /* its values fit, but its heading gives them to another host or the past */
     CSV_LAST_SEEN, /* likewise, but the host may still have them: "Last IP" */
-    CSV_LIKELY,    /* only its values speak for it: "LAN", "iDRAC" */
-    CSV_NAMED,     /* its heading has a word for an address: "Device IP", "BMC IP" */
-    CSV_FIXED,     /* its heading says that the address is to stay: "Fixed IP" */
+    CSV_OF_SERVER, /* the host may be that server, or use it: "Server IP" */
+    CSV_LIKELY,    /* only its values speak for it: "iDRAC" */
+    CSV_OF_HOST,   /* its heading also has a known word, but none for an address: "LAN" */
+    CSV_NAMED,     /* it has a word for an address, and an unknown one: "Device IP", "BMC IP" */
+    CSV_OWN, /* it has no unknown one, or says that the address stays: "Host IP", "Fixed IP" */
 };
 
 /* Returns true if @heading says that its values are another host's, or those of the past. */
@@ -36,6 +38,7 @@ struct csv_sample {
     const struct csv_record *header;
     struct csv_reader rows;
     size_t n_rows;
+    bool (*begins_heading)(const char *word); /* one that is known, like "lan" of "LAN MAC" */
 };
 
 /* Judges each column that @is_open, by its values of @kind. The others are CSV_UNLIKE. */
@@ -45,7 +48,10 @@ void csv_weigh(
     enum csv_value kind,
     enum csv_likeness *ret_each);
 
-/* Sets the flag of each of the @n columns that could be meant. Returns their number. */
-unsigned csv_candidates(const enum csv_likeness *each, unsigned n, bool *ret_each);
+enum csv_likeness csv_best(const enum csv_likeness *each, unsigned n);
+
+/* Returns true if a column with @likeness could be meant, beside the @best one. If a person
+ * @can_choose, no unknown word decides for him. */
+bool csv_is_candidate(enum csv_likeness likeness, enum csv_likeness best, bool can_choose);
 
 #endif

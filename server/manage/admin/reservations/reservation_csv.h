@@ -41,6 +41,7 @@ struct reservation_csv {
     const struct reservation_column *columns[CSV_CELLS_MAX];
     const char *could_be[CSV_CELLS_MAX]; /* the key whose values it has; or NULL */
     bool is_unnamed[CSV_CELLS_MAX];      /* only its values say what it is */
+    bool is_second_best[CSV_CELLS_MAX];  /* another column is likelier to have its key */
     uint32_t chosen; /* by reservation_csv_heading(): the keys whose column a person has chosen */
     bool asks;       /* a person can choose, so rivals are an error even among the extras */
     const char *contested;     /* the key that has rival columns; or NULL */
@@ -73,6 +74,10 @@ json_t *reservation_csv_begin_with(
 /* If these have failed because several columns could be meant, returns their `key` and the
  * `columns`, for a person to choose. Otherwise returns NULL. */
 json_t *reservation_csv_rivals(const struct reservation_csv *csv);
+
+/* After such a failure, goes on with the likeliest of the columns, and fills in @notes. The caller
+ * must find evidence for it. Returns false if there is none, or a person can choose. */
+bool reservation_csv_take_likeliest(struct reservation_csv *csv, json_t *notes);
 
 /* Returns why the column for @key must not replace a stored value, as a JSON string; or NULL. */
 json_t *reservation_csv_doubt(const struct reservation_csv *csv, const char *key);

@@ -41,6 +41,7 @@ struct comparer {
     struct stored *stored;
     struct match_list entries; /* of `stored`, at the same index */
     size_t max_stored, max_entries;
+    bool is_borne_out; /* by match_bears_out() */
 };
 
 static void keep(void *data, const struct reservation_copy *r)
@@ -90,14 +91,14 @@ static int merge(
 }
 
 /* Returns why @change must not be applied, as a JSON string; or NULL. A column like "iDRAC" may add
- * an address, but replaces none. */
+ * an address, but replaces none, unless the stored addresses are evidently from it. */
 static json_t *doubt_about(const struct comparer *c, const struct reservation_import_change *change)
 {
     const struct reservation *was = &change->before.value;
     const struct reservation *is = &change->after.value;
     json_t *doubt = NULL;
 
-    if (!ip4_is_any(was->address) && !ip4_equal(was->address, is->address)) {
+    if (!c->is_borne_out && !ip4_is_any(was->address) && !ip4_equal(was->address, is->address)) {
         doubt = reservation_csv_doubt(&c->csv, "address");
     }
     if (doubt == NULL && was->n_addresses6 > 0 && !reservation6_gives_the_same(was, is)) {
@@ -188,6 +189,7 @@ static bool compare_rows(struct comparer *c, struct match_list rows)
     struct reservation_csv_row row;
     bool is_good = true;
 
+    c->is_borne_out = match_bears_out(rows);
     for (unsigned i = 0; is_good && i < rows.n && reservation_csv_next(&c->csv, &row); i++) {
         if (rows.at[i].partner != NULL) {
             is_good = compare_row(c, i, rows.at[i].partner, row.fields);
@@ -225,7 +227,10 @@ static void note_absent(const struct comparer *c)
 
 /* Each row is new, the same, or a change. @csv is at the first, and @rows has an entry for each. */
 static bool compare_all(
-    struct reservation_reading *in, const struct reservation_csv *csv, struct match_list rows)
+    struct reservation_reading *in,
+    const struct reservation_csv *csv,
+    struct match_list rows,
+    bool *ret_is_borne_out)
 {
     struct comparer c = { .in = in, .csv = *csv };
     struct reservation_scan scan = { .visit = keep, .data = &c };
@@ -239,6 +244,7 @@ static bool compare_all(
 
     if (is_good) {
         note_absent(&c);
+        *ret_is_borne_out = c.is_borne_out;
         in->import->settings_version = scan.version;
     }
     arena_deinit(&c.arena);
@@ -337,28 +343,27 @@ static bool check_memory(const struct reservation_reading *in, struct bytes text
     return needed <= change_set_memory();
 }
 
-static bool read_table(struct reservation_reading *in, struct bytes text)
+/* Reads and compares the rows from @start on. Sets *@ret_is_borne_out by match_bears_out(). */
+static bool read_rows(
+    struct reservation_reading *in,
+    struct bytes text,
+    const struct reservation_csv *start,
+    bool *ret_is_borne_out)
 {
-    struct reservation_csv start;
-    const char *choices = http_argument(in->request, "columns");
-    json_t *fault = reservation_csv_begin_with(
-        &start, text, in->attempt->left_out, choices == NULL ? "" : choices, in->notes);
-    const size_t n = fault != NULL ? 0 : count_rows(start);
+    const size_t n = count_rows(*start);
 
-    in->attempt->extras = start.extras;
-    in->attempt->is_sure = start.is_sure;
     if (n > RESERVATION_IMPORT_ROWS_MAX) {
-        fault = json_sprintf(
-            "the file has more than %d reservations; split it", RESERVATION_IMPORT_ROWS_MAX);
-    }
-    if (fault != NULL || n > RESERVATION_IMPORT_ROWS_MAX) {
-        return refuse_file(in, fault, reservation_csv_rivals(&start));
+        return refuse_file(
+            in,
+            json_sprintf(
+                "the file has more than %d reservations; split it", RESERVATION_IMPORT_ROWS_MAX),
+            NULL);
     }
     if (!check_memory(in, text, n)) {
         return false;
     }
 
-    struct reservation_csv csv = start;
+    struct reservation_csv csv = *start;
     struct reservation_csv_row row;
     const struct match_list entries = { calloc(n + 1, sizeof *entries.at), n };
     bool is_read = entries.at != NULL && reservation_import_allocate(in, n + 1);
@@ -369,8 +374,34 @@ static bool read_table(struct reservation_reading *in, struct bytes text)
         json_decref(row.fields);
         json_decref(row.fault);
     }
-    is_read = is_read && compare_all(in, &start, entries) && check_memory(in, text, n);
+    is_read =
+        is_read && compare_all(in, start, entries, ret_is_borne_out) && check_memory(in, text, n);
     free(entries.at);
+    return is_read;
+}
+
+/* Two columns that could both be meant are an error, unless the stored reservations are evidently
+ * from the likelier one, as those of a nightly import are. */
+static bool read_table(struct reservation_reading *in, struct bytes text)
+{
+    struct reservation_csv start;
+    const char *choices = http_argument(in->request, "columns");
+    json_t *fault = reservation_csv_begin_with(
+        &start, text, in->attempt->left_out, choices == NULL ? "" : choices, in->notes);
+    json_t *rivals = reservation_csv_rivals(&start);
+    const bool is_tried = fault == NULL || reservation_csv_take_likeliest(&start, in->notes);
+    bool is_borne_out = false;
+
+    in->attempt->extras = start.extras;
+    in->attempt->is_sure = start.is_sure;
+
+    const bool is_read = is_tried && read_rows(in, text, &start, &is_borne_out);
+
+    if (!is_tried || (is_read && fault != NULL && !is_borne_out)) {
+        return refuse_file(in, fault, rivals);
+    }
+    json_decref(rivals);
+    json_decref(fault);
     return is_read;
 }
 
