@@ -178,7 +178,6 @@ def test_a_removed_one_can_be_put_back_with_all_its_mac_addresses(node):
     assert 'network="lan" address=192.168.77.10 hardware=02:00:00:00:ff:01 other-hardware=02:00:00:00:ff:02' in fields
     status, done = ask(node, "POST", "/v1/reservations" + EDIT, laptop)
     assert status == 200 and ask(node, "GET", f"/v1/reservations/{done['id']}")[1]["reservation"] == laptop
-    do(node, "reservation", "remove", "192.168.77.10")  # it is no longer one of the settings
 
 
 def macs_of(node, address):
@@ -210,6 +209,22 @@ def test_a_second_card_gets_the_address_by_every_path(lab, node, tmp_path):
     assert rows(node, staying) == before and do(node, "settings", "show") == settings
     assert obtain(lab, 32).yiaddr == "192.168.77.32"
     assert RawClient(lab, lab.cable, mac=bytes.fromhex(cards(33)[1].replace(":", ""))).obtain().yiaddr == "192.168.77.33"
+
+
+def test_a_second_card_goes_into_the_settings_on_request_so_that_their_file_can_follow(node):
+    def cards(n):
+        return {"address": f"192.168.77.{n}", "hw-address": [f"02:00:00:00:00:{n}", f"02:00:00:00:01:{n}"]}
+
+    assert ask(node, "POST", "/v1/reservations", {**cards(52), "hw-address": "02:00:00:00:00:52"})[0] == 200
+    assert ask(node, "POST", "/v1/reservations", cards(53))[0] == 200
+    assert ask(node, "POST", "/v1/reservations" + EDIT, cards(51))[1]["settings_version"]
+    assert ask(node, "PUT", "/v1/reservations/192.168.77.52" + EDIT, cards(52))[1]["settings_version"]
+    assert ask(node, "PUT", "/v1/reservations/192.168.77.53" + EDIT, {**cards(53), "comment": "stays a row"})[0] == 200
+    listed = "".join(f"          - {json.dumps(cards(n))}\n" for n in (51, 52))
+    assert ask(node, "PUT", "/v1/settings", SETTINGS.replace("          # Печать\n", listed))[0] == 200
+    assert rows(node, "select distinct origin, address from reservations where address like '%.5_' order by 2") == [
+        ["file", "192.168.77.51"], ["file", "192.168.77.52"], ["command", "192.168.77.53"]]
+    do(node, "reservation", "remove", "192.168.77.53")
 
 
 def test_a_warning_reaches_the_command_and_the_import(node, tmp_path):
@@ -271,9 +286,23 @@ def test_every_path_works_before_an_upgrade_is_finished(level, tmp_path):
         do(node, "snapshot", "revert", str(tmp_path / "backup"), "--yes")
         assert rows(node, query) == before
 
-        cards = "ip,mac,MAC 2\n192.168.77.11,02:00:00:00:00:11,02:00:00:00:01:11\n"
-        answer = ask(node, "POST", "/v1/reservations:import?update=yes", cards, {"Content-Type": "text/csv"})[1]
-        assert "upgrade finish" in answer["notes"][0] and rows(node, query) == before
+
+def test_second_cards_go_into_the_settings_before_an_upgrade_is_finished(tmp_path):
+    with offline_ca_lab(1) as lab:
+        node = lab.nodes[1]
+        node.program, node.environment["OLDER_LEVEL"] = OLDER, "9"
+        lab.start("networks:\n- {name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.8-192.168.77.9}]}]}\n")
+        assert ask(node, "PUT", "/v1/settings", source(node) + "# not kept in a file\n", {"If-Match": '"1"'})[0] == 200
+        table = tmp_path / "hosts.csv"
+        for text in ("ip,mac\n192.168.77.11,02:00:00:00:00:11\n192.168.77.12,02:00:00:00:00:12\n",
+                     "ip,mac,MAC 2\n192.168.77.11,02:00:00:00:00:11,02:00:00:00:01:11\n",
+                     "ip,mac\n192.168.77.12,02:00:00:00:00:12 / 02:00:00:00:01:12\n"):
+            table.write_text(text)
+            do(node, "reservation", "import", str(table), "--update")
         both = {"address": "192.168.77.14", "hw-address": ["02:00:00:00:00:14", "02:00:00:00:01:14"]}
-        assert ask(node, "POST", "/v1/reservations" + EDIT, both)[0] == 200
-        assert rows(node, "select origin from reservations where address = '192.168.77.14'") == [["file"]] * 2
+        assert ask(node, "POST", "/v1/reservations", both)[0] == 200
+        assert rows(node, "select origin from reservations") == [["file"]] * 6
+
+        for key, said in (("conflict-detection: yes", "conflict-detection and service-address at the top"),
+                          ("delay-threshold: [{node: 1, value: 3s}]", "delay-threshold at the top")):
+            assert ask(node, "PUT", "/v1/settings", f"{key}\n{source(node)}")[1]["detail"].endswith(f"; or leave out: {said}")

@@ -220,7 +220,8 @@ const struct ctl_command ctl_commands[] = {
                 "With --address6 or --prefix the reservation is for IPv6 too, or without an IPv4 "
                 "address and --subnet for IPv6 alone. There, one of --hw-address and --duid is "
                 "enough to match.\n\n"
-                "Repeat --hw-address for a device with several MAC addresses.\n\n"
+                "Repeat --hw-address for a device with several MAC addresses. With "
+                "--edit-settings, such a reservation is written into the settings.\n\n"
                 "In --option, [A, B] is a list, and routers={send: no} gives the client no gateway.",
         .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS)),
         .run = ctl_reservation_add,

@@ -85,7 +85,7 @@ const fetched = (r) => send("GET", `reservations/${r.id}`);
 // Replaces a reservation, as it was fetched, or removes it. Returns its new id, and how to undo that.
 async function replace({ id, version, origin, reservation: before }, words) {
   const path = `reservations/${id}`, done = await sendEdit(words ? "PUT" : "DELETE", path, words, ifMatch(version));
-  if (origin === "command" && done.settings_version) { // below level 10 a second MAC moves it there, so the former settings lack it
+  if (origin === "command" && done.settings_version) { // a second MAC has moved it there, so the former settings lack it
     return { id: done.id, note: done.note, undo: () => sendEdit("PUT", `reservations/${done.id}`, before, ifMatch(done.version)) };
   }
   return { id: done.id, note: done.note, undo: undoOf(done, () => send("PUT", path, before, words ? ifMatch(done.version) : { "If-None-Match": "*" })) };

@@ -46,6 +46,7 @@ static void find(const struct store *store, struct drafts *drafts, struct draft 
         d->is_new = d->asked.may_add;
     } else {
         c->expected_version = p.row->version;
+        d->had_several_macs = p.row->value.n_other_macs > 0;
         d->is_skipped |=
             bytes_equal(p.row->encoded, c->value.encoded) && p.row->subnet_id == c->value.subnet_id;
         drafts->last_put.index = p.row->version;

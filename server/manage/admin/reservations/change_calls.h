@@ -12,8 +12,8 @@ struct draft {
     unsigned origin;                 /* its index in the set */
     /* `id` and `expected_version` are those of the row that it replaces, if there is one. */
     struct changed_reservation change;
-    struct added_reservation tried; /* for the settings: the value as they will have it */
-    bool has_several_macs;
+    struct added_reservation tried;          /* for the settings: the value as they will have it */
+    bool has_several_macs, had_several_macs; /* the value, and the row that it replaces */
     bool needs_network; /* the value is for IPv6 only, and names none; the lookup adds it */
     bool is_new;
     bool is_skipped; /* it is refused, or changes nothing */

@@ -122,28 +122,28 @@ static bool is_written(const struct draft *d)
     return !d->is_new && d->change.expected_version == 0;
 }
 
+/* A program that passes ?edit-settings with several MAC addresses may write them into its file too,
+ * which a row would conflict with. */
+static bool needs_settings(const struct run *r, const struct draft *d)
+{
+    return d->has_several_macs &&
+           (r->drafts->level < LEVEL_OF_ADDED_MACS ||
+            (r->set->is_single && r->set->may_edit_file && !d->had_several_macs &&
+             role_permits(r->request.role, ROLE_ADMIN)));
+}
+
 static void check_draft(const struct run *r, struct draft *d)
 {
     const uint64_t version = d->is_new ? CHANGE_NO_VERSION : d->change.expected_version;
-    const bool needs_settings = d->has_several_macs && r->drafts->level < LEVEL_OF_ADDED_MACS;
 
     d->asked.new_id = d->change.id;
-    d->change.is_in_settings = is_written(d) || needs_settings;
+    d->change.is_in_settings = is_written(d) || needs_settings(r, d);
     if (d->asked.outcome != OUTCOME_DONE) {
         /* the lookup has refused it */
     } else if (d->change.value.encoded.n > RESERVATION_ENCODED_MAX) {
         draft_refuse(d, OUTCOME_INVALID, "the reservation and its options are too long");
     } else if (!is_written(d) && d->asked.version != 0 && d->asked.version != version) {
         draft_refuse(d, OUTCOME_STALE, is_stale);
-    } else if (
-        needs_settings && d->change.expected_version != 0 && r->set->is_import &&
-        !r->set->may_edit_file) {
-        /* In the settings it would have another id, and the role operate could not change it. */
-        draft_refuse(
-            d,
-            OUTCOME_CONFLICT,
-            "several MAC addresses would move the reservation into the settings; run leasehold "
-            "upgrade finish first, or add --edit-settings");
     }
 }
 

@@ -11,7 +11,8 @@
  *
  * A reservation of the settings is changed in their text, as a new version. That needs the role
  * admin. Any other is a row. Below feature level 10, a row cannot have several MAC addresses, so
- * such a reservation goes into the settings.
+ * such a reservation goes into the settings. It also does if an admin adds it, or gives it the second
+ * one, by a request for it alone that has ?edit-settings.
  */
 enum { CHANGE_SET_MAX = CHANGED_RESERVATIONS_MAX };
 
@@ -44,6 +45,7 @@ struct change_set {
     bool may_edit_file;    /* change the settings although they are kept in a file */
     bool is_edit_optional; /* if they may not be edited, only the changes in them are refused */
     bool may_split;        /* into a command each, if no one command fits; CALL_ITEMS_MAX at most */
+    bool is_single;        /* the request is about one reservation */
     bool is_import;        /* all additions are one event, which names `import_file` */
     struct bytes import_file;
     struct arena *arena;

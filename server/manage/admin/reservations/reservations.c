@@ -298,7 +298,7 @@ static void answer_change(
 {
     struct single_reservation value = { .note = NULL };
     struct arena arena;
-    struct change_set set = { .changes = &change, .n = 1, .arena = &arena };
+    struct change_set set = { .changes = &change, .n = 1, .is_single = true, .arena = &arena };
 
     arena_init(&arena);
     if (removes || read_body(request, answer, &arena, &value)) {
