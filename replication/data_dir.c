@@ -37,9 +37,11 @@
  * - `notified`: the alerts that were sent and have not ended, so that a restart neither repeats one
  *   nor loses its end; it may be deleted.
  * - `replaced-TIME/`: the log, database and identity of a cluster that a recovery (PROTOCOL.md) or
- *   the set-up page has replaced; it may be deleted once the node is a member again. `next/` has
- *   the new files during the switch.
+ *   the set-up page has replaced. Only the newest stays, and it may be deleted once the node is a
+ *   member again. `next/` has the new files during the switch.
  * - `fenced`: the id of that cluster, on an old node. The node then joins, and never bootstraps.
+ * - `collisions`: how many clients the node had served without quorum when it was fenced, and for
+ *   how long, for the alert `clients-may-collide`. The next start removes it.
  * - `standing-back`: the rival (PROTOCOL.md) for which the node serves nobody.
  * - `unheard`: the members that have been silent since before the node last began to serve.
  * - `start-failed`: the last start has just failed (server/app/failed_start.h); it may be deleted.
