@@ -1047,7 +1047,7 @@ add interface=ether1 pool-name=provider request=prefix
 /ipv6 pool
 add name=ppp prefix=2001:db8:c000::/40 prefix-length=56
 /ppp profile
-add dhcpv6-pd-pool=ppp name=customers
+add dhcpv6-pd-pool=ppp name=customers on-up="/ipv6 dhcp-server binding print"
 /ipv6 dhcp-server
 add address-pool=provider interface=bridge name=home
 add disabled=yes interface=ether5 name=old
@@ -1055,6 +1055,7 @@ set [ find name=home ] lease-time=1h
 /ipv6 dhcp-server binding
 add address=2001:db8:1::/64 duid=0x00030001020000000001 iaid=1 server=old
 --- told
+6 changed: the script in on-up of /ppp profile "customers" works with the router's DHCP server: that will be off, so turn the script off or adapt it; one that copies leases is no longer needed
 6 left out: dhcpv6-pd-pool=ppp: the router starts a DHCPv6 server for each PPP session; leave these clients and their pool to it
 10 left out: /ipv6 dhcp-server set: only "add" is imported; write what it changes into the settings
 8 changed: the IPv6 pool provider is taken for a /56: if /ipv6 pool print shows another length, add it to the DHCPv6 client in the file, as in prefix-hint=::/48, and import again

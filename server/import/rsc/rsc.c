@@ -152,6 +152,7 @@ static void note_other(struct rsc_import *in, const struct rsc_command *c)
         strcmp(c->verb, "enable") != 0;
     const char *ppp_pool =
         strcmp(c->menu, "ppp profile") == 0 ? rsc_text(in, c, "dhcpv6-pd-pool") : NULL;
+    const bool has_script = rsc_note_scripts(in, c);
 
     if (ppp_pool != NULL && !plan_is_off_value(ppp_pool)) {
         plan_note(
@@ -167,6 +168,9 @@ static void note_other(struct rsc_import *in, const struct rsc_command *c)
         is_dhcp = is_dhcp && strcmp(c->menu, config_menus[i]) != 0;
     }
     in->plan->has_silent = in->plan->has_silent || strcmp(c->menu, "ip dhcp-relay") == 0;
+    if (has_script && !is_dhcp) {
+        return;
+    }
     plan_note(
         in->plan,
         is_dhcp ? PLAN_LEFT_OUT : PLAN_UNRELATED,
@@ -186,9 +190,7 @@ static int keep(struct rsc_import *in, const struct rsc_command *c)
 
     if (list == NULL) {
         rsc_observe(in, c);
-        if (!rsc_note_scripts(in, c)) {
-            note_other(in, c);
-        }
+        note_other(in, c);
         return 0;
     }
     if ((list == &in->addresses || list == &in->addresses6 || list == &in->ntp_servers) &&
