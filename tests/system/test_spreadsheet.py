@@ -220,7 +220,8 @@ def test_a_heading_with_a_word_for_an_address_beats_mere_values(lab, added):
 @pytest.mark.parametrize("headings", ["Device IP;Last IP", "IP устройства;BMC IP", "LAN;Rack"], ids=range(3))
 def test_a_nightly_import_keeps_the_column_that_its_reservations_are_from(lab, added, headings):
     def night(*addresses):
-        rows = (f"pc{n};{mac};{LAN}.{n};{'A1' if 'Rack' in headings else f'{LAN}.{n + 10}'}\n" for mac, n in zip((A, B, C), addresses))
+        other = "shelf " if "Rack" in headings else f"{LAN}."
+        rows = (f"pc{n};{mac};{LAN}.{n};{other}{n + 10}\n" for mac, n in zip((A, B, C), addresses))
         return take(lab, f"Name;MAC;{headings}\n{''.join(rows)}".encode(), "--update")
 
     assert take(lab, f"ip,mac\n{LAN}.61,{A}\n{LAN}.62,{B}\n".encode())[0] == 0

@@ -11,8 +11,8 @@
  *
  * A reservation of the settings is changed in their text, as a new version. That needs the role
  * admin. Any other is a row. Below feature level 10, a row cannot have several MAC addresses, so
- * such a reservation goes into the settings. It also does if an admin adds it, or gives it the second
- * one, by a request for it alone that has ?edit-settings.
+ * such a reservation goes into the settings. It also does if an admin adds it, or gives it the
+ * second one, by a request for it alone that has ?edit-settings.
  */
 enum { CHANGE_SET_MAX = CHANGED_RESERVATIONS_MAX };
 

@@ -161,35 +161,43 @@ struct tally {
     unsigned n, n_new; /* cells, and those that differ from the one before */
 };
 
+static bool names_address(struct bytes heading)
+{
+    return has_word(heading, "ip") || has_word(heading, words_of_address);
+}
+
+/* For a column with fitting values, whose heading does not give them to others. */
+static enum csv_likeness likeness_by_words(
+    struct bytes heading, struct word_count words, bool varies)
+{
+    const bool is_of_server = has_word(heading, words_of_servers);
+
+    if (!is_of_server && has_word(heading, words_of_fixed)) {
+        return CSV_OWN;
+    }
+    if (names_address(heading)) {
+        return is_of_server ? CSV_OF_SERVER : words.n_unknown == 0 ? CSV_OWN : CSV_NAMED;
+    }
+    return !varies ? CSV_UNLIKE : words.n_known > 0 ? CSV_OF_HOST : CSV_LIKELY;
+}
+
 static enum csv_likeness likeness_of(
     struct bytes heading, struct word_count words, struct tally fit, struct tally unfit)
 {
     /* Most values fit, and differ from row to row, unlike those of a gateway. */
     const bool varies = 2 * fit.n_new > fit.n && fit.n_new >= unfit.n_new;
-    const bool is_named = has_word(heading, "ip") || has_word(heading, words_of_address);
-    const bool is_of_server = has_word(heading, words_of_servers);
+    /* One row cannot show that "DHCP server" is the same for all hosts. */
+    const bool is_shown = fit.n > 1 || names_address(heading) || has_word(heading, "mac");
 
     if (csv_is_of_others(heading)) {
         return !varies                              ? CSV_UNLIKE
                : has_word(heading, words_of_others) ? CSV_OF_OTHERS
                                                     : CSV_LAST_SEEN;
     }
-    /* One row cannot show that "DHCP server" is the same for all hosts. */
-    if (fit.n == 0 ||
-        (is_of_server && !(varies && (fit.n > 1 || is_named || has_word(heading, "mac"))))) {
+    if (fit.n == 0 || (has_word(heading, words_of_servers) && !(varies && is_shown))) {
         return CSV_UNLIKE;
     }
-    if (is_of_server && is_named) {
-        return CSV_OF_SERVER;
-    }
-    if (!is_of_server &&
-        (has_word(heading, words_of_fixed) || (is_named && words.n_unknown == 0))) {
-        return CSV_OWN;
-    }
-    return is_named            ? CSV_NAMED
-           : !varies           ? CSV_UNLIKE
-           : words.n_known > 0 ? CSV_OF_HOST
-                               : CSV_LIKELY;
+    return likeness_by_words(heading, words, varies);
 }
 
 void csv_weigh(
