@@ -32,8 +32,8 @@ bool daily_is_due(const struct backup_record *record, struct daily_clock clock)
     const int64_t age_ms = (int64_t)clock.now_ms - (int64_t)record->saved_ms;
 
     /* A backup that has killed the node must not do so again at each start. */
-    if (record->began_ms != 0 && clock.now_ms - record->began_ms < DAILY_RETRY_MS) {
-        return false;
+    if (record->began_ms != 0 && clock.now_ms >= record->began_ms) {
+        return clock.now_ms - record->began_ms >= DAILY_RETRY_MS;
     }
     if (record->saved_ms != 0 && age_ms >= DAILY_PERIOD_MS) {
         return true;

@@ -35,6 +35,8 @@ TEST(a_backup_that_was_cut_off_is_repeated_after_a_pause)
     assert_false(is_due(now - 2 * day, now - DAILY_RETRY_MS + 1, 0));
     assert_true(is_due(now - 2 * day, now - DAILY_RETRY_MS, 0));
     assert_true(is_due(now - 2 * day, now + day, 0));
+    assert_true(is_due(0, now - DAILY_RETRY_MS, 0));
+    assert_false(is_due(0, now + day, 0));
 }
 
 static void add_bytes(void *data, const struct rotation_file *file)
