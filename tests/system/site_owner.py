@@ -116,8 +116,8 @@ class Owner:
             return [host for host in (*new, *known.values()) if not host.lease or host.since < began]
 
         def ask():
-            judge.all_act([host for host in waiting() if host.lease], "rebinds")
-            judge.all_act([host for host in waiting() if not host.lease])
+            judge.all_act([host for host in waiting() if host.lease and not host.is_booting], "rebinds")
+            judge.all_act([host for host in waiting() if not host.lease or host.is_booting])
             return not waiting()
         wait_for(ask)
         for host in new:

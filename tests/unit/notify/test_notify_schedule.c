@@ -248,6 +248,40 @@ TEST(an_alert_ends_only_when_no_node_has_it)
     expect(2, 1, NEWS_RESOLVED);
 }
 
+TEST(a_node_that_was_paused_listens_to_its_peers_before_it_ends_their_alert)
+{
+    reset();
+    show("123", &warning);
+    pass(3 * MINUTE);
+    show("23", NULL);
+    pass(2 * MINUTE);
+    w.now += MINUTE;
+    pass(MINUTE);
+    expect(1, 1, NEWS_FIRING);
+}
+
+TEST(an_end_is_not_left_to_the_cause_of_an_earlier_failure)
+{
+    static const struct notify_alert effect = { .key = 1, .delay_ms = 120000, .cause = 3 };
+
+    reset();
+    for (uint32_t id = 1; id <= NODES; id++) {
+        w.nodes[id].schedule.is_for_people = true;
+    }
+    show("3", &no_quorum);
+    w.nodes[3].alerts[w.nodes[3].n_alerts++] = &effect;
+    pass(3 * MINUTE);
+    show("3", NULL);
+    pass(10 * MINUTE);
+    w.n_sent = 0;
+    show("2", &warning);
+    pass(3 * MINUTE);
+    expect(1, 2, NEWS_FIRING);
+    w.nodes[2].is_down = true;
+    pass(HOUR);
+    expect(2, 3, NEWS_RESOLVED);
+}
+
 TEST(no_alert_ends_without_quorum)
 {
     reset();
@@ -478,6 +512,20 @@ TEST(events_survive_a_change_of_the_sender)
 }
 
 /* Node 1 has missed 90 events, and is recovered. Node 2 is fenced, and still hears node 3. */
+TEST(events_are_sent_once_if_the_nodes_get_quorum_together)
+{
+    reset();
+    pass(10);
+    for (uint32_t id = 1; id <= NODES; id++) {
+        w.nodes[id].is_without_quorum = true;
+    }
+    pass(10);
+    w.last_event = 1;
+    w.nodes[1].is_without_quorum = w.nodes[2].is_without_quorum = false;
+    pass(MINUTE);
+    expect(1, 1, NEWS_NONE);
+}
+
 TEST(events_are_sent_although_a_replaced_cluster_used_their_numbers)
 {
     reset();
@@ -673,6 +721,8 @@ int main(void)
         cmocka_unit_test(restarts_of_all_nodes_in_turn_repeat_nothing),
         cmocka_unit_test(a_restored_alert_is_not_repeated_and_gets_its_end),
         cmocka_unit_test(an_alert_ends_only_when_no_node_has_it),
+        cmocka_unit_test(a_node_that_was_paused_listens_to_its_peers_before_it_ends_their_alert),
+        cmocka_unit_test(an_end_is_not_left_to_the_cause_of_an_earlier_failure),
         cmocka_unit_test(no_alert_ends_without_quorum),
         cmocka_unit_test(each_side_of_a_partition_sends),
         cmocka_unit_test(the_next_node_sends_if_the_first_cannot),
@@ -687,6 +737,7 @@ int main(void)
         cmocka_unit_test(an_inhibited_alert_is_left_to_a_node_where_it_is_not),
         cmocka_unit_test(an_alert_has_its_whole_delay_after_it_was_inhibited),
         cmocka_unit_test(events_survive_a_change_of_the_sender),
+        cmocka_unit_test(events_are_sent_once_if_the_nodes_get_quorum_together),
         cmocka_unit_test(events_are_sent_although_a_replaced_cluster_used_their_numbers),
         cmocka_unit_test(a_stuck_notifier_withdraws_its_marks),
         cmocka_unit_test(marks_beyond_the_limit_and_truncated_ones_are_ignored),

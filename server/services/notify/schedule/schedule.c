@@ -40,6 +40,7 @@ enum known { KNOWN_NOTHING, KNOWN_WARNING, KNOWN_CRITICAL, KNOWN_STATES = 4 };
 
 enum {
     STEP_MAX_MS = 5000, /* a longer time between updates means that this node was paused */
+    HEARING_MS = 3000,  /* by then, the marks of each reachable peer are up to date */
     DOUBLINGS_MAX = 5,  /* of the delay of a correction */
 };
 
@@ -293,7 +294,8 @@ static void follow_cause(struct schedule *s, struct schedule_entry *e)
     } else if (
         !e->is_firing && !e->peers.is_firing && schedule_is_open(e) &&
         cause->seen_ms - e->seen_ms < SCHEDULE_CLEAR_MS &&
-        (schedule_is_open(cause) || cause->counted_ms >= e->seen_ms)) {
+        (schedule_is_open(cause) ||
+         (cause->counted_ms >= e->seen_ms && cause->counted_ms >= e->counted_ms))) {
         adopt(s, e, next_counter(e, KNOWN_NOTHING, s->wall_ms));
     }
 }
@@ -308,6 +310,7 @@ static void update_entry(
         marks_find(&in->peers, s->receiver ^ e->alert.key, e->is_firing ? MARK_READY : MARK_ENDING);
     enum schedule_news news = NEWS_NONE;
 
+    peers.is_firing |= s->now_ms < s->listens_until_ms;
     e->peers = peers;
     adopt(s, e, peers.counter);
     if (s->is_for_people) {
@@ -356,6 +359,8 @@ void schedule_update(struct schedule *s, const struct schedule_input *in)
 {
     int64_t step_ms = in->now_ms - s->now_ms < STEP_MAX_MS ? in->now_ms - s->now_ms : STEP_MAX_MS;
 
+    s->listens_until_ms = in->peers.n < s->n_peers ? in->now_ms + HEARING_MS : s->listens_until_ms;
+    s->n_peers = in->peers.n;
     s->now_ms = in->now_ms;
     s->wall_ms = in->wall_ms;
     for (unsigned i = 0; i < s->n; i++) {
@@ -501,7 +506,8 @@ bool schedule_wants_events(const struct schedule *s)
 {
     const struct schedule_events *e = &s->events;
 
-    return e->is_ready && marks_is_own_turn(&e->peers, s->now_ms - e->first_ms, s->wall_ms) &&
+    return e->is_ready && s->now_ms - e->first_ms >= HEARING_MS &&
+           marks_is_own_turn(&e->peers, s->now_ms - e->first_ms, s->wall_ms) &&
            s->now_ms >= e->next_ms && s->now_ms >= e->repeats.next_ms &&
            pace_allows(&s->pace, false, s->now_ms);
 }
