@@ -3,19 +3,24 @@
 import { at, button, draw, h, link, to } from "./dom.js";
 import { Refused } from "./ask.js";
 import { busyWith } from "./busy.js";
-import { changed } from "./state.js";
+import { changed, where } from "./state.js";
 import { prose, sentence } from "./words.js";
 
 const SHOWN_MS = 15000;
 export const ASKS = Symbol("asks"); // an undo or an act returns it if it has opened a dialog or told its own result
-let timer = 0;
+let timer = 0, staysOn = null;
 
-// Shows a message for a while. One with Undo or a failure stays until it is replaced or closed.
+function close() {
+  if (at("told").contains(document.activeElement)) at("content").focus({ preventScroll: true });
+  draw(at("told"));
+}
+
+const openPage = () => [where().name, ...where().rest].join("/");
+addEventListener("hashchange", () => staysOn !== null && staysOn !== openPage() && close());
+
+// Shows a message for a while. One with Undo or a failure stays until it is replaced or closed, or
+// its page is left.
 export function tell(words, undo = null, stays = undo) {
-  const close = () => {
-    if (at("told").contains(document.activeElement)) at("content").focus({ preventScroll: true });
-    draw(at("told"));
-  };
   const takeBack = () => {
     close();
     act(async () => (await undo() === ASKS ? null : { told: "Undone." }), "This cannot be undone: ");
@@ -24,6 +29,7 @@ export function tell(words, undo = null, stays = undo) {
     undo && h("button", { id: "undo", class: "button plain", title: "Ctrl-Z", "aria-keyshortcuts": "Control+Z", onclick: takeBack }, "Undo"),
     button("Close", close, "plain")));
   clearTimeout(timer);
+  staysOn = stays ? openPage() : null;
   if (!stays) timer = setTimeout(close, SHOWN_MS);
 }
 
