@@ -159,7 +159,8 @@ def serve_a_new_camera(owner, first, cable, lab):
     owner.looks_right("static-only")
     owner.click("Reserve an address")
     owner.click("Reserve")
-    owner.until(lambda: re.search(r"192\.168\.40\.\d+ is reserved", owner.text()))
+    owner.until(lambda: re.search(r"192\.168\.40\.\d+ is reserved for its next request", owner.text()))
+    assert not owner.named("Reserve an address")
 
 
 def test_the_pages_speak_of_his_devices():

@@ -29,7 +29,7 @@ function truth(m) {
   if (!r || (r.reason === "RESERVED_NOT_FREE" && m.waits.length > 0)) return null;
   if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.",
     h("p", {}, "Unless you have unblocked it since, a class in ", link("the settings", to("settings", { part: "classes" })), " blocks it, and it still gets no address."));
-  const { title, words, cure } = reasonOf(r), step = cure || reserveAct(r);
+  const { title, words, cure } = reasonOf(r), step = cure || reserveAct(m);
   return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, step && h("p", { class: "row" }, step));
 }
 

@@ -34,9 +34,14 @@ export function reasonOf(r) {
     words: !isStaticOnly(r) && [h("p", {}, REASONS[r.reason] === full && fullPoolsText(r.network) || prose(sentence(r.text)), " ", code(r.reason)), h("p", { class: "quiet" }, prose(sentence(r.next)))] };
 }
 
-// Offers a client of a network without pools the next free address.
-export const reserveAct = (r) => isStaticOnly(r) && r.hw_address && mayChange("operate")
-  && button("Reserve an address", () => act(async () => reserve((await askMap(r.network)).next_free.outside ?? "", r.hw_address)), "main");
+// Offers a client of a network without pools the next free address. Its refusal stays listed until it asks again.
+export function reserveAct({ refused: r, reservations }) {
+  const reserved = reservations.find((one) => one.address && one.network === r.network);
+  if (!isStaticOnly(r)) return false;
+  if (reserved) return h("b", {}, `${reserved.address} is reserved for its next request.`);
+  return r.hw_address && mayChange("operate")
+    && button("Reserve an address", () => act(async () => reserve((await askMap(r.network)).next_free.outside ?? "", r.hw_address)), "main");
+}
 
 export const code = (reason) => h("abbr", { class: "code", title: "Its name in the log and in REASONS.md" }, reason);
 export const blockedBy = (b) => ["Blocked", b.network && naming` in ${b.network}`, b.author && naming` by ${b.author}`, b.comment && naming`: \u201c${b.comment}\u201d`];
@@ -45,7 +50,7 @@ function row(m) {
   const { reason, count, first_at: since, at } = m.refused, isBlock = reason === "BLOCKED";
   return h("li", { class: "pair" },
     h("span", {}, machineLink(m), " ", h("small", {}, [makerOf(m), m.port, isBlock && m.blocks[0] && blockedBy(m.blocks[0])].filter(Boolean).map((part, i) => [i > 0 && ", ", part]))),
-    h("small", { class: "row" }, h("span", {}, count > 1 ? [`asked ${plural(count, "time")}, first `, ago(since)] : ["asked ", ago(at)]), isBlock && blockAct(m), reserveAct(m.refused)));
+    h("small", { class: "row" }, h("span", {}, count > 1 ? [`asked ${plural(count, "time")}, first `, ago(since)] : ["asked ", ago(at)]), isBlock && blockAct(m), reserveAct(m)));
 }
 
 export function waitingList(machines) {
