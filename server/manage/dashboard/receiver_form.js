@@ -63,8 +63,9 @@ export const KINDS = {
   telegram: {
     title: "Telegram",
     main: [
-      { name: "telegram", label: "Chat", example: "-1001234567", isRequired: true },
       { ...TOKEN, isRequired: true, hint: "@BotFather gives it to you with a new bot." },
+      { name: "telegram", label: "Chat", example: "-1001234567", isRequired: true,
+        hint: "Write to the bot. api.telegram.org/botTOKEN/getUpdates then shows this number." },
     ],
     more: [],
   },
