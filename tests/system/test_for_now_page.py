@@ -64,7 +64,7 @@ def go_on_without_it(owner, survivor):
     assert violations(owner) == []
     owner.go("home")
     owner.click("gw-a is off")
-    owner.sees("Be sure that gw-a is switched off, and not only cut off", "rejoins by itself")
+    owner.sees("Be sure that gw-a is switched off, and not only cut off", "serves without gw-a", "rejoins by itself")
     owner.looks_right("for-now-question")
     assert violations(owner) == []
     owner.click("Yes, it is off")
@@ -78,6 +78,7 @@ def go_on_without_it(owner, survivor):
     owner.go("cluster")
     owner.sees("Replace gw-a", "Remove gw-a")
     owner.misses("If a server is left alone", "works alone")
+    assert owner.text().count("One server is left to answer clients") == 1
     owner.go("home")
     owner.sees("gw-b has taken over", "gw-a is off")
     owner.sees("gw-b has not yet heard a client connect in lan.", "free later, the first by")

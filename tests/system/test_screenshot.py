@@ -22,7 +22,7 @@ BYTES_MAX = 120_000  # every refresh stays in the repository's history
 NAMES = {1: "gw-a", 2: "gw-b"}
 NETWORK = """\
 - name: {name}
-  delay-threshold: [{{node: 2, value: 10s}}]
+  delay-threshold: [{{node: {backup}, value: 10s}}]
   subnets:
   - subnet: {net}.0/24
     conflict-detection: no
@@ -46,6 +46,16 @@ return [...document.querySelectorAll("body *")].filter((e) => e.checkVisibility(
   && [null, "::before"].map((part) => getComputedStyle(e, part))
     .some((s) => [s.color, s.backgroundColor, s.borderTopColor].some(isRed))).map((e) => e.outerHTML.slice(0, 160));
 """
+# The relay boxes that are not on the line of their network, and the signs from left to right.
+OFF_THE_LINE = """
+const middle = (e) => (({ top, bottom }) => (top + bottom) / 2)(e.getBoundingClientRect());
+return [...document.querySelectorAll(".relays")]
+  .filter((box) => Math.abs(middle(box) - middle(box.closest("li").querySelector(".joint"))) > 1).map((box) => box.innerText);
+"""
+FROM_THE_LEFT = """
+return [...document.querySelectorAll(".segments li:first-child .joint")]
+  .sort((a, b) => a.getBoundingClientRect().left - b.getBoundingClientRect().left).map((sign) => sign.title.split(":")[0]);
+"""
 # A fault for axe-core to find. It lies outside the parts that the page draws anew.
 NAMELESS_SIGN = """
 document.body.append(Object.assign(document.createElement("span"), { className: "joint well", role: "img" }));
@@ -68,13 +78,28 @@ window.fetch = (path, how) => real(path, how).then(async (answer) => {
   return Response.json({ ...s, service_unlisted: 936, verdict: { ...s.verdict, tone: "red", nodes: all(s.verdict.nodes) } });
 });
 """
+# The page hears that the last network's only relay may be down, and that the backup has ceased to answer.
+AS_LONE_RELAY = """
+const real = fetch;
+window.fetch = (path, how) => real(path, how).then(async (answer) => {
+  if (!/status|activity/.test(path)) return answer;
+  const s = await answer.json();
+  if (s.activity) s.activity.unshift({ ...s.activity[0], kind: "backup-quiet", text: "gw-b has had no more clients." });
+  else Object.assign(s.service.at(-1).nodes[1], { health: "warning", doubtful: true, remark: "its only relay may be down" });
+  return Response.json(s);
+});
+"""
+
+
+def settings(backup):
+    return "networks:\n" + "".join(NETWORK.format(name=name, net=net, backup=backup) for name, (net, _, _) in NETWORKS.items())
 
 
 def start_pair(lab):
     for number, node in lab.nodes.items():
         name_host(node, NAMES[number])
         lab.ip(node.namespace, "route", "add", "default", "via", "192.168.77.254")
-    lab.start("networks:\n" + "".join(NETWORK.format(name=name, net=net) for name, (net, _, _) in NETWORKS.items()))
+    lab.start(settings(backup=2))
     for vlan in VLANS:
         lab.add_bridge(vlan)
     return {name: lab.add_client(name, None, name) for name in NETWORKS}
@@ -155,6 +180,16 @@ def backup_answers(lab, cable, phones):
                     6 * PATIENCE_S), [phone.requests for phone in phones]
 
 
+def main_server_comes_first(lab, page):
+    for main, backup in (2, 1), (1, 2):
+        lab.apply(settings(backup))
+        page.until(lambda m=main: page.driver.execute_script(SPOKEN)[0].startswith(f"{NAMES[m]} main"))
+        for width in 360, WIDTH:
+            page.resize(width)
+            assert page.driver.execute_script(FROM_THE_LEFT) == [NAMES[main], NAMES[backup]]
+            assert page.driver.execute_script(OFF_THE_LINE) == []
+
+
 def other_pages(page):
     page.click("Cluster")
     page.sees("All nodes answer", "Remove gw-b")
@@ -204,6 +239,7 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             page.until(lambda: page.driver.execute_script(READY) == ["gw-b"] * len(NETWORKS))
             is_calm_and_plain(page)
             screenshot(page)
+            main_server_comes_first(lab, page)
             backup_answers(lab, cables["guests"], phones)
             other_pages(page)
             campus(page)
@@ -213,6 +249,7 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             first.kill()
             page.sees("gw-b has taken over\nAll clients are served. To edit, bring gw-a back, or confirm that it is off.")
             page.sees("To edit meanwhile, confirm that\ngw-a is off", "More become free when gw-a is back.")
+            assert "gw-a is unreachable" in page.text_of(".problems > .warning") and backup.status()["verdict"]["tone"] == "calm"
             has_rows(page, "gw-a main Unreachable", "phones .* gw-b: answers .*")
             assert page.driver.execute_script(READY) == []
             is_calm_and_plain(page)
@@ -222,5 +259,9 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             has_rows(page, "phones relays 10.20.0.251 is silent 10.20.0.252 gw-a.*", "cameras relays 10.30.0.251 10.30.0.252 .*")
             is_calm_and_plain(page)
             page.looks_right("taken-over")
+            page.driver.execute_script(AS_LONE_RELAY)
+            page.go("home")
+            page.sees("\nIts only relay may be down.")
+            assert "no more clients" not in page.text()
             assert not page.complaints()
         no_crash(lab, killed=(1,))

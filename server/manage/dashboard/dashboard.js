@@ -7,7 +7,7 @@ import { busyWith } from "./dashboard/busy.js";
 import { localize } from "./dashboard/local_times.js";
 import { menu } from "./dashboard/menu.js";
 import { nodeName, nodeTitle } from "./dashboard/nodes.js";
-import { oneOfEachKind, toneOf } from "./dashboard/problem.js";
+import { colourOf, oneOfEachKind } from "./dashboard/problem.js";
 import { isRestarting } from "./dashboard/recovery.js";
 import { watchForSilence } from "./dashboard/silence.js";
 import { frame, isSingle, keep, state, where } from "./dashboard/state.js";
@@ -59,7 +59,7 @@ function drawTitle(title) {
 
 function drawFrame() {
   const { status } = state, above = ABOVE[page.name] ?? page.name;
-  const needs = oneOfEachKind(home.problems(status)).map(toneOf);
+  const needs = oneOfEachKind(home.problems(status)).map(colourOf);
   const badges = { home: { n: needs.length, words: " need you", tone: needs[0] },
     machines: { n: machines.waitingCount(status), words: " without an address", tone: "red" } };
   drawTitle(`${needs.length ? `(${needs.length}) ` : ""}${page.title ?? ""}, ${status.cluster}`);
@@ -68,8 +68,8 @@ function drawFrame() {
     h("button", { class: "find", onclick: () => openSearch(), "aria-label": "Search", "aria-keyshortcuts": "/ Control+K" },
       icon("search"), h("span", {}, "Search"), h("kbd", {}, "/"))]);
   drawChanged("nav", [above, badges, nodesTitle()], () => menu(above, nodesTitle(), badges));
-  const { may_change: mayChange, outlook, tone } = status.verdict, isFrozen = !mayChange && ![home, cluster].includes(page.module);
-  drawChanged("frozen", isFrozen && [outlook, tone], () => isFrozen && h("section", { class: `verdict ${tone}` }, h("p", {}, outlook, " ", link("See why", "home"))));
+  const { may_change: mayChange, outlook } = status.verdict, isFrozen = !mayChange && ![home, cluster].includes(page.module);
+  drawChanged("frozen", isFrozen && outlook, () => isFrozen && h("section", { class: "verdict" }, h("p", {}, outlook, " ", link("See why", "home"))));
   drawChanged("foot", [nodeName(status.node), status.majority, access], () => [h("p", {}, `Seen by ${nodeName(status.node)}`), h("p", {}, enter.signedIn())]);
 }
 

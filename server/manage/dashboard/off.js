@@ -59,7 +59,7 @@ function question(nodes, effect) {
 /** @param {number} node */
 const confirmWithoutQuorum = (node) => askToRecover({
   ...question(lost(), "This node restarts within seconds, and you sign in again. It then serves "
-    + "all clients, and you can make changes."),
+    + `without ${listed(lost().map(nodeName))}, and you can make changes.`),
   then: whenBack(node),
   off: lost(),
   sequel: { job: "off", node, words: "your work", isForNow: true },

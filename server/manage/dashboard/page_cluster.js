@@ -9,7 +9,7 @@ import { jobButton, jobButtonsOfNode } from "./jobs.js";
 import { locateButton } from "./locate_node.js";
 import { nodeName, nodeTitle } from "./nodes.js";
 import { whoAnswers } from "./picture.js";
-import { alertFacts, causesOf, clientsBeside, problemList } from "./problem.js";
+import { alertFacts, causesOf, clientsBeside, outlookBeside, problemList } from "./problem.js";
 import { viaProvider } from "./provider.js";
 import { quorumFacts, withoutQuorum } from "./quorum.js";
 import { state } from "./state.js";
@@ -56,7 +56,7 @@ export function render() {
   const { status } = state, { members, verdict, feature_level: level, feature_level_possible: possible } = status;
   const part = (words, ...content) => h("section", {}, h("h2", { class: "label" }, words), content);
   return { title: nodesTitle(), content: [
-    h("header", { class: "lead" }, h("h1", {}, verdict.answering), h("p", {}, clientsBeside(troubles(status)), verdict.outlook)),
+    h("header", { class: "lead" }, h("h1", {}, verdict.answering), h("p", {}, clientsBeside(troubles(status)), outlookBeside(troubles(status)))),
     problemList(troubles(status)),
     h("ul", { class: "cards nodes" }, servers(members).map(card), formerNodes()),
     witnessSection(members, card),

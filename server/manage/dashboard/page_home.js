@@ -18,7 +18,7 @@ import { loadCards, networkCards } from "./page_networks.js";
 
 const REFUSED_LISTED = 20; // by the status
 const NETWORKS = 6, EVENTS = 5;
-const LEFT_OUT = /^(leader-changed|quorum-|new-client)/; // Activity has them, and "New today" the clients
+const LEFT_OUT = /^(leader-changed|quorum-|backup-quiet|new-client)/; // Activity has them, and "New today" the clients
 
 // Lists the causes of the alerts, and then the machines without an address that no alert and no
 // block explains. `waiting` are the clients without an address, with the names that people gave

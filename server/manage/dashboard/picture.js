@@ -128,12 +128,14 @@ function unheardOf(status, shown) {
 }
 
 /**
- * Says in words what a sign alone would leave open. Nodes with the same words share a sentence.
+ * Says in words what a sign alone would leave open. Nodes with the same words share a sentence,
+ * which names none if it holds for all that are there.
  * @param {Status} status
  * @param {Service} service
  */
 function notesOf(status, { nodes, relays, awaits_relay: isAwaited }) {
   const missed = relays.flatMap((relay) => missedBy(status, relay));
+  const present = nodes.filter((turn) => !judgementOf(status, turn.node).absent);
   const running = nodes.filter((turn) => jointOf(status, turn) !== "apart");
   const odd = running.filter((turn) => {
     const joint = jointOf(status, turn);
@@ -143,33 +145,35 @@ function notesOf(status, { nodes, relays, awaits_relay: isAwaited }) {
   /** @param {Turn} turn */
   const wordsOf = (turn) => turn.remark ?? turn.text;
   return [...new Set(odd.map(wordsOf))].map((text) => {
-    const names = odd.filter((turn) => wordsOf(turn) === text).map((turn) => nodeName(turn.node));
-    return sentence(names.length === nodes.length ? text : `${listed(names)}: ${text}`);
+    const turns = odd.filter((turn) => wordsOf(turn) === text);
+    const names = listed(turns.map((turn) => nodeName(turn.node)));
+    return sentence(present.every((turn) => turns.includes(turn)) ? text : `${names}: ${text}`);
   });
 }
 
 /**
  * The sign of a server that leaves the clients to an earlier one is hollow.
- * @type {(status: Status, turn: Turn, place: number, all: Turn[]) => HTMLElement}
+ * @type {(status: Status, turn: Turn, all: Turn[]) => HTMLElement}
  */
-function joint(status, turn, place, all) {
+function joint(status, turn, all) {
   const look = jointOf(status, turn);
   const isLater = all.some((other) => other.answers && other.threshold_ms < turn.threshold_ms);
   const kind = `joint ${look} ${look === "well" && isLater ? "ready" : ""}`;
   const words = `${nodeTitle(turn.node)}: ${look === "well" ? "answers " : ""}${turn.text}`;
-  return h("span", { class: kind, role: "img", title: words, vars: { place } },
-    SIGNS[look] && icon(SIGNS[look]));
+  return h("span", { class: kind, role: "img", title: words }, SIGNS[look] && icon(SIGNS[look]));
 }
 
 /** @type {(status: Status, service: Service) => HTMLElement} */
 function line(status, service) {
-  const { network, nodes, servers: nServers, awaits_relay: isAwaited } = service;
+  const { network, servers: nServers, awaits_relay: isAwaited } = service;
+  const cables = servers(status.members).map((m) => m.node);
+  const nodes = [...service.nodes].sort((a, b) => cables.indexOf(a.node) - cables.indexOf(b.node));
   const isUnserved = nServers === 0 && status.verdict.tone === "red";
   const notes = notesOf(status, service);
   return h("li", { class: `${isUnserved ? "failed" : ""} ${isAwaited ? "waiting" : ""}` },
     h("span", { class: "path" },
       link(network, to("networks", network), "segment"), relaysOf(status, service)),
-    nodes.map((turn, place) => joint(status, turn, place, nodes)),
+    nodes.map((turn) => joint(status, turn, nodes)),
     notes.length > 0 && h("small", {}, notes.join(" ")));
 }
 

@@ -48,17 +48,27 @@ export const causesOf = (alerts) => [...new Set(alerts.map((a, i) => a.follows ?
 /** The tones, the worst first, and their icons. */
 const TONES = { red: "alarm", warning: "warning", calm: "calm" };
 
-/** @param {Problem} p */
-const rankOf = (p) => Object.keys(TONES).indexOf(p.tone ?? "warning");
+const rankOf = (tone = "warning") => Object.keys(TONES).indexOf(tone);
 
 /**
  * A follower can be worse than its cause: then no other node stands in.
  * @param {Problem} p
  */
-const worstOf = (p) => [p, ...p.followers ?? []].sort((a, b) => rankOf(a) - rankOf(b))[0];
+const worstOf = (p) =>
+  [p, ...p.followers ?? []].sort((a, b) => rankOf(a.tone) - rankOf(b.tone))[0];
 
 /** @param {Problem} p */
-export const toneOf = (p) => /** @type {keyof typeof TONES} */ (worstOf(p).tone ?? "warning");
+const toneOf = (p) => /** @type {keyof typeof TONES} */ (worstOf(p).tone ?? "warning");
+
+/**
+ * Returns the tone in which it is shown. A node that is away is calm for clients while the others
+ * stand in, but somebody has to bring it back.
+ * @param {Problem} p
+ */
+export function colourOf(p) {
+  const lacksNode = [p, ...p.followers ?? []].some((a) => a.kind === "node-silent");
+  return lacksNode && toneOf(p) === "calm" ? "warning" : toneOf(p);
+}
 
 /**
  * Returns one problem of each kind, the worst first. It stands for the others.
@@ -66,7 +76,7 @@ export const toneOf = (p) => /** @type {keyof typeof TONES} */ (worstOf(p).tone 
  * @returns {Problem[]}
  */
 export function oneOfEachKind(problems) {
-  const all = [...problems].sort((a, b) => rankOf(worstOf(a)) - rankOf(worstOf(b)));
+  const all = [...problems].sort((a, b) => rankOf(colourOf(a)) - rankOf(colourOf(b)));
   return [...new Set(all.map((p) => p.kind ?? p.title))].map((kind) => {
     const [first, ...alike] = all.filter((p) => (p.kind ?? p.title) === kind);
     return { ...first, alike };
@@ -203,13 +213,13 @@ function meaningOf(p) {
  * @param {Problem[]} all
  */
 function item(p, i, all) {
-  const tone = toneOf(p);
+  const colour = colourOf(p);
   const meaning = meaningOf(p);
   const isSaid = all.slice(0, i).some((other) => meaningOf(other) === meaning);
   const words = wordsOf(p);
-  const isBrief = tone === "calm" && words === summaryOf(p); // the fold has them
-  return h("li", { class: tone === "red" ? "grave" : tone },
-    icon(TONES[tone]),
+  const isBrief = toneOf(p) === "calm" && words === summaryOf(p); // the fold has them
+  return h("li", { class: colour === "red" ? "grave" : colour },
+    icon(TONES[colour]),
     h("div", {}, h("h2", {}, titleOf(p)),
       meaning && !isSaid && h("p", { class: "meaning" }, meaning),
       h("p", {}, p.since && ["It began ", ago(p.since), ". "],
@@ -231,4 +241,14 @@ export const problemList = (problems) => h("ul",
 export function clientsBeside(problems) {
   const { clients } = state.status.verdict;
   return oneOfEachKind(problems).some((p) => meaningOf(p) === clients) ? "" : `${clients} `;
+}
+
+/**
+ * Likewise for what it says of the next failure.
+ * @param {Problem[]} problems
+ * @returns {string}
+ */
+export function outlookBeside(problems) {
+  const { outlook } = state.status.verdict;
+  return oneOfEachKind(problems).some((p) => wordsOf(p) === outlook) ? "" : outlook;
 }

@@ -7,12 +7,17 @@ import { h } from "./dom.js";
  * @typedef {object} Member
  * @property {number} node
  * @property {boolean} witness
+ * @property {?string} [rank] "main" or "backup"
  * @property {boolean} fresh it is reachable
  * @property {number} round_trip_ms between it and the node that was asked; 0: not known
  */
 
-/** @param {Member[]} members */
-export const servers = (members) => members.filter((m) => !m.witness);
+/**
+ * The backup servers come last, also where a main server is the newer member.
+ * @param {Member[]} members
+ */
+export const servers = (members) => members.filter((m) => !m.witness)
+  .sort((a, b) => Number(a.rank === "backup") - Number(b.rank === "backup"));
 
 /** @param {Member[]} members */
 export const witnesses = (members) => members.filter((m) => m.witness);
