@@ -20,6 +20,10 @@ add_subdirectory(services/oidc)
 add_subdirectory(services/outbound)
 add_subdirectory(services/pki)
 add_subdirectory(static)
+if(STATIC) # routers have little flash, and no client waits for this code
+  target_compile_options(import PRIVATE -Os)
+  target_compile_options(ctl PRIVATE -Os)
+endif()
 
 add_library(service STATIC app/service.c)
 target_include_directories(service PUBLIC ${PROJECT_SOURCE_DIR})
