@@ -110,6 +110,9 @@ def test_a_pair_has_a_full_disk_and_then_a_dead_router():
                     assert guest.obtain()
             whole = shows_one(page, "spares", title, ".* But new ones in lan get no address", step, "Node 2 is off",
                               "Node 2 is down")
+            page.resize(1366, 768)
+            page.go("machines")
+            page.until(lambda: re.search(r"in \d+ \w+ at most", page.text_of(".machines-table")))
         assert "Node 2 is unreachable" in whole and "Node 1 has no free address left in lan" in whole
         assert [(a["kind"], a["follows"]) for a in node.status()["alerts"]] == [
             ("no-majority", None), ("spares-used-up", 0), ("node-silent", 0)]

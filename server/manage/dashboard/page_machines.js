@@ -49,10 +49,10 @@ export async function load({ query }, isAsked) {
 const chip = (words, kind = "") => h("span", { class: `chip ${kind}` }, words);
 export const chips = (m) => [staticChip(m), m.blocked && chip("blocked", "bad"), m.refused?.reason === "STRANGER_CHOSEN" && chip("rogue server", "bad")];
 
-// The end of the lease of the address that the list shows.
+// The end of the lease of the address that the list shows. A node without quorum gives shorter leases, and keeps the later end.
 function leaseEnd(m) {
   const at = [...m.leases, ...m.leases6].find((l) => l.state === "bound" && leasedOf(l) === addressOf(m))?.expires_at;
-  return at && (at === "never" ? at : ago(at));
+  return at && (at === "never" ? at : [ago(at), !state.status.majority && " at most"]);
 }
 
 // The columns that are hidden while no row of the page has a value.
