@@ -524,15 +524,21 @@ TEST(an_end_is_not_left_to_a_cause_that_people_were_not_told)
 
 TEST(a_node_that_is_removed_is_not_said_to_be_back)
 {
-    load("{}");
-    (void)next_message(120);
-    status.members.at++;
-    status.members.n--;
+    for (int is_replaced = 0; is_replaced < 2; is_replaced++) {
+        load("{}");
+        (void)next_message(120);
+        status.members.at++;
+        status.members.n--;
+        status.members.at[1].address = is_replaced ? "10.0.0.1:6767" : "10.0.0.3:6767";
 
-    const struct notification n = next_message(60);
+        const struct notification n = next_message(60);
 
-    assert_has(n.title, "office: Node 1 has been taken out of the cluster");
-    assert_has(n.fixed_title, "office: Resolved: Node 1 is unreachable");
+        assert_has(
+            n.title,
+            is_replaced ? "office: garage has been replaced"
+                        : "office: The node at 10.0.0.1 has been taken out of the cluster");
+        assert_has(n.fixed_title, "office: Resolved: Node 1 is unreachable");
+    }
 }
 
 TEST(a_node_that_stands_back_is_not_said_to_rejoin_by_itself)

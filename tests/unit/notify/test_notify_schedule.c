@@ -282,6 +282,28 @@ TEST(an_end_is_not_left_to_the_cause_of_an_earlier_failure)
     expect(2, 3, NEWS_RESOLVED);
 }
 
+TEST(nor_to_a_cause_whose_end_is_older_than_its_message)
+{
+    static const struct notify_alert effect = { .key = 1, .delay_ms = 120000, .cause = 3 };
+
+    reset();
+    w.nodes[1].is_down = true;
+    w.nodes[2].schedule.is_for_people = w.nodes[3].schedule.is_for_people = true;
+    show("3", &no_quorum);
+    pass(MINUTE);
+    show("3", NULL);
+    pass(10 * MINUTE);
+    w.n_sent = 0;
+    show("2", &warning);
+    pass(3 * MINUTE);
+    show("2", &no_quorum); /* for a moment, as the other node returns */
+    w.nodes[2].alerts[w.nodes[2].n_alerts++] = &effect;
+    pass(1);
+    show("2", NULL);
+    pass(HOUR);
+    expect(2, 2, NEWS_RESOLVED);
+}
+
 TEST(no_alert_ends_without_quorum)
 {
     reset();
@@ -723,6 +745,7 @@ int main(void)
         cmocka_unit_test(an_alert_ends_only_when_no_node_has_it),
         cmocka_unit_test(a_node_that_was_paused_listens_to_its_peers_before_it_ends_their_alert),
         cmocka_unit_test(an_end_is_not_left_to_the_cause_of_an_earlier_failure),
+        cmocka_unit_test(nor_to_a_cause_whose_end_is_older_than_its_message),
         cmocka_unit_test(no_alert_ends_without_quorum),
         cmocka_unit_test(each_side_of_a_partition_sends),
         cmocka_unit_test(the_next_node_sends_if_the_first_cannot),

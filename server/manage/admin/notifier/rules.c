@@ -209,6 +209,20 @@ unsigned notify_select_alerts(
     return n;
 }
 
+/* Returns the reachable member that has the address of the removed node of @a, or 0. */
+static json_int_t successor_of(const struct status *status, const struct notify_alert *a)
+{
+    for (unsigned i = 0; i < status->members.n; i++) {
+        struct status_member m = status->members.at[i];
+
+        m.node = a->node;
+        if (m.fresh && notify_member_key(ALERT_IS_NODE_SILENT, &m) == a->key) {
+            return status->members.at[i].node;
+        }
+    }
+    return 0;
+}
+
 bool notify_resolved(
     const struct status *status,
     const struct notify_alert *a,
@@ -220,18 +234,21 @@ bool notify_resolved(
     const struct status_member *member = status_member_of(status, a->node);
     const struct node_hosts nodes = advice_names(status);
     json_t *values = json_pack(
-        "{s:I, s:b, s:b, s:b, s:b}",
+        "{s:I, s:b, s:s, s:b, s:b}",
         "node",
         (json_int_t)a->node,
         "reachable",
         member != NULL && member->fresh,
         "removed",
-        member == NULL,
+        member == NULL ? a->subject : "",
         "pair",
         pair_partner(status) != 0,
         "alone",
         pair_is_alone_for_now(status));
 
+    if (member == NULL && successor_of(status, a) != 0) {
+        (void)json_object_set_new(values, "successor", json_integer(successor_of(status, a)));
+    }
     if (!has_fixed_words) {
         node_hosts_set(&nodes, values);
     }

@@ -97,8 +97,8 @@ struct alert_spec {
     const char *finding, *next; /* of its entry in the status's `network_problems` */
 
     const char *effect; /* on clients; by default, the verdict says whether they are served */
-    /* The headline of its end, with only {node} and the flags `reachable`, `removed`, `pair` and
-     * `alone`; by default "Resolved: " and the title. */
+    /* The headline of its end, with only the values that notify_resolved() sets; by
+     * default "Resolved: " and the title. */
     const char *resolved;
 
     /* For ALERTS.md alone */

@@ -49,6 +49,12 @@ static enum known known_of(uint64_t counter)
     return (enum known)(counter % KNOWN_STATES);
 }
 
+/* Returns the wall time of the message that @counter stands for. */
+static int64_t sent_ms_of(uint64_t counter)
+{
+    return (int64_t)(counter / KNOWN_STATES) * 1000;
+}
+
 bool schedule_is_open(const struct schedule_entry *e)
 {
     return known_of(e->counter) != KNOWN_NOTHING;
@@ -294,8 +300,8 @@ static void follow_cause(struct schedule *s, struct schedule_entry *e)
     } else if (
         !e->is_firing && !e->peers.is_firing && schedule_is_open(e) &&
         cause->seen_ms - e->seen_ms < SCHEDULE_CLEAR_MS &&
-        (schedule_is_open(cause) ||
-         (cause->counted_ms >= e->seen_ms && cause->counted_ms >= e->counted_ms))) {
+        (schedule_is_open(cause) || (cause->counted_ms >= e->seen_ms &&
+                                     sent_ms_of(cause->counter) >= sent_ms_of(e->counter)))) {
         adopt(s, e, next_counter(e, KNOWN_NOTHING, s->wall_ms));
     }
 }
@@ -392,9 +398,7 @@ enum schedule_told schedule_told(
             all.counter = e->counter > all.counter ? e->counter : all.counter;
         }
     }
-    /* A counter has the time of its message. */
-    if (known_of(all.counter) != KNOWN_NOTHING ||
-        (int64_t)(all.counter / KNOWN_STATES) * 1000 >= at_ms) {
+    if (known_of(all.counter) != KNOWN_NOTHING || sent_ms_of(all.counter) >= at_ms) {
         return TOLD_ALREADY;
     }
     return all.is_firing ? TOLD_PERHAPS : TOLD_NOT;
