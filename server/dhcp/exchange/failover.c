@@ -15,9 +15,8 @@
  * For each network, event=backup-answering is raised with the first such answer. If no faster node
  * serves then, it names one as `peer`, and backup-quiet follows only when one serves again. A
  * backup also answers a client that has waited long, or says so, while all nodes are well. Then
- * neither event has a `peer`, and the first names the client and the `main` server, and says
- * whether that has just refused the client. A network that was removed from the settings is
- * forgotten.
+ * neither event has a `peer`, and the first names the client and the `main` server. A network that
+ * was removed from the settings is forgotten.
  */
 enum { SETTLE_MS = 10000 }; /* of the latch, so that a flapping node does not fill the log */
 
@@ -105,24 +104,16 @@ static void raise_event(const struct failover *s, uint32_t peer)
     }
 }
 
-/* A relay need not tell the MAC address of an IPv6 client, whose key is its DUID. */
+/* A relay need not tell the MAC address of an IPv6 client, whose @id is its DUID. */
 static void raise_beside_main(
-    const struct exchanges *x,
-    const struct failover *s,
-    const struct exchange_head *h,
-    uint32_t main_server,
-    struct bytes mac)
+    const struct failover *s, uint32_t main_server, struct bytes mac, struct bytes id)
 {
-    const struct bytes id = h->key.client;
-    const struct finding refusal = { .kind = FINDING_REFUSED,
-                                     .network = h->network->name,
-                                     .client_key = id };
     const bool has_mac = mac.n > 0;
     char text[DUID_TEXT_MAX];
 
     event_raise(
         EVENT_BACKUP_ANSWERING,
-        "network=%s node=%u main=%u %s=%s%s",
+        "network=%s node=%u main=%u %s=%s",
         s->network,
         s->node,
         main_server,
@@ -130,8 +121,7 @@ static void raise_beside_main(
         : s->is_ipv6 ? "duid"
                      : "client-id",
         has_mac ? bytes_format_hex(mac, ':', text, sizeof text)
-                : bytes_format_hex(id, ':', text, sizeof text),
-        findings_has(x->findings, main_server, &refusal, h->now) ? " was-refused=yes" : "");
+                : bytes_format_hex(id, ':', text, sizeof text));
 }
 
 void exchange_note_failover(struct exchanges *x, const struct exchange_head *h, struct bytes mac)
@@ -167,7 +157,7 @@ void exchange_note_failover(struct exchanges *x, const struct exchange_head *h, 
         return;
     }
     if (s->replaced == 0) {
-        raise_beside_main(x, s, h, serving, mac);
+        raise_beside_main(s, serving, mac, h->key.client);
     } else {
         raise_event(s, s->replaced);
     }

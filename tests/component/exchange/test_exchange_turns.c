@@ -370,37 +370,6 @@ TEST(a_backup_that_answers_says_so_once_and_says_when_it_is_quiet)
     assert_int_equal(event_counts()[EVENT_BACKUP_QUIET], quiet + 1);
 }
 
-static void note_if_refused(void *data, enum event_kind kind, const char *fields)
-{
-    *(int *)data += kind == EVENT_BACKUP_ANSWERING && strstr(fields, " was-refused=yes") != NULL;
-}
-
-TEST(a_backup_says_if_the_main_server_has_made_the_client_wait_by_refusing_it)
-{
-    static const uint8_t key[] = { 1, 2, 0, 0, 0, 0, 3 };
-    const struct finding refusal = { .kind = FINDING_REFUSED,
-                                     .network = bytes_of_text("lan"),
-                                     .client_key = bytes_of(key, sizeof key) };
-    int n_refused = 0;
-
-    node.lan.networks[0].thresholds = node.lan.thresholds;
-    node.lan.networks[0].n_thresholds = 1;
-    node.lan.thresholds[0] = (struct threshold){ .node = 1, .ms = 10000 };
-    assert_int_equal(one_node_apply_settings(&node), 0);
-    node.view.nodes[1].is_serving = true;
-    findings_gossip_received(
-        exchanges_findings(node.exchanges), 2, &refusal, exchanges_now(node.exchanges));
-    event_listen(note_if_refused, &n_refused);
-    for (uint8_t client = 2; client <= 3; client++) {
-        (void)client_send(
-            &node,
-            (struct client_message){ .type = MESSAGE_DISCOVER, .client = client, .secs = 100 });
-        let_pass(12);
-    }
-    event_listen(NULL, NULL);
-    assert_int_equal(n_refused, 1);
-}
-
 TEST(a_backup_steps_back_only_when_a_faster_node_serves_again)
 {
     const uint64_t quiet = event_counts()[EVENT_BACKUP_QUIET];
@@ -571,7 +540,6 @@ int main(void)
         CASE(clients_that_have_waited_at_a_full_pool_show_no_fault_of_a_peer),
         CASE(a_server_is_not_the_backup_of_a_witness_or_a_former_member),
         CASE(a_backup_that_answers_says_so_once_and_says_when_it_is_quiet),
-        CASE(a_backup_says_if_the_main_server_has_made_the_client_wait_by_refusing_it),
         CASE(a_backup_steps_back_only_when_a_faster_node_serves_again),
         CASE(networks_that_come_and_go_leave_space_to_record_the_backup_node),
         CASE(rule_67_a_relay_that_is_one_of_us_is_a_loop),

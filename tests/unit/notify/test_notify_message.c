@@ -727,19 +727,6 @@ TEST(a_takeover_that_was_too_short_for_an_alert_says_when_it_was)
     assert_null(strstr(sift(&peers, &last), "in place of"));
 }
 
-TEST(people_do_not_hear_that_the_backup_has_answered_a_client_that_was_refused)
-{
-    const struct marks_peers peers = { 2, 0, NULL };
-    struct event_rows rows = {
-        .list = parse("[{'sequence': 1, 'kind': 'backup-answering', 'node': 3, 'main': '1',"
-                      "  'was-refused': 'yes'}]"),
-    };
-
-    load("{}");
-    told_sift(&(struct told_context){ &status, &schedule, &peers }, &rows);
-    assert_true(rows.list == NULL && rows.last == 1);
-}
-
 TEST(a_backup_that_answers_beside_the_main_server_names_the_client)
 {
     json_t *events =
@@ -791,7 +778,6 @@ int main(void)
         cmocka_unit_test(people_get_no_warning_that_only_follows_from_another),
         cmocka_unit_test(people_get_no_event_that_an_alert_has_told),
         cmocka_unit_test(a_takeover_that_was_too_short_for_an_alert_says_when_it_was),
-        cmocka_unit_test(people_do_not_hear_that_the_backup_has_answered_a_client_that_was_refused),
         cmocka_unit_test(a_backup_that_answers_beside_the_main_server_names_the_client),
     };
 

@@ -298,15 +298,6 @@ void findings_forget(struct findings *f, unsigned cursor)
     f->heads[cursor - 1].hash = 0;
 }
 
-bool findings_has(
-    const struct findings *f, uint32_t node, const struct finding *one, struct instant now)
-{
-    const uint64_t hash = hash_of(f, node, one);
-    const struct head *h = &f->heads[slot_of(f, hash, now)];
-
-    return h->hash == hash && now.ms - h->at.ms < FINDINGS_WAIT_MS;
-}
-
 void findings_withdraw(struct findings *f, uint32_t node, const struct finding *one)
 {
     const uint64_t hash = hash_of(f, node, one);

@@ -60,10 +60,6 @@ bool findings_next(
 /* Removes the finding that findings_next() has just returned with @cursor. */
 void findings_forget(struct findings *f, unsigned cursor);
 
-/* Returns whether @node (0: this one) has noted the subject of @one within FINDINGS_WAIT_MS. */
-bool findings_has(
-    const struct findings *f, uint32_t node, const struct finding *one, struct instant now);
-
 /* Removes what @node (0: this one) has found about the subject of @one. */
 void findings_withdraw(struct findings *f, uint32_t node, const struct finding *one);
 

@@ -58,9 +58,6 @@ static enum schedule_told told_of(const struct told_context *c, const json_t *ev
     const struct status_member *m = status_member_of(c->status, node);
     const char *network = member_text(event, "network");
 
-    if (event_is_kind(event, "backup-answering") && json_object_get(event, "was-refused") != NULL) {
-        return TOLD_ALREADY; /* the client's long wait was no fault of the main server */
-    }
     if (event_is_kind(event, "backup-answering") &&
         llabs(c->schedule->wall_ms - event_number(event, "at_ms")) < LEASE_MS) {
         return TOLD_PERHAPS;
