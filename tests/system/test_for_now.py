@@ -5,6 +5,7 @@ test_for_now_page.py has the button, and a return behind a blocked switch port.
 import contextlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import time
@@ -92,7 +93,8 @@ def test_the_step_is_offered_and_each_node_returns_to_its_place():
             assert wait_for(lambda: any(b"no free address" in r.body and STEP.encode() in r.body for r in receiver.requests),
                             3 * PATIENCE_S), receiver.requests
             assert "only cut off" in go_on_alone(backup)
-            assert wait_for(lambda: any(b"goes on alone" in r.body for r in receiver.requests), 3 * PATIENCE_S), receiver.requests
+            assert wait_for(lambda: re.search(b"Resolved: .* no free address", receiver.requests[-1].body), 3 * PATIENCE_S)
+            assert not any(b"goes on alone" in r.body for r in receiver.requests), "he has confirmed that himself"
             backup.ctl("notify", "remove", "phone")
 
         assert wait_for(lambda: raised(backup) == [("node-silent", 1)]), raised(backup)

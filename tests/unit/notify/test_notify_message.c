@@ -558,7 +558,7 @@ TEST(a_node_that_stands_back_is_not_said_to_rejoin_by_itself)
     }
 }
 
-TEST(off_for_now_gives_people_one_message)
+TEST(off_for_now_gives_people_no_message_until_the_node_is_back)
 {
     for (int is_for_people = 0; is_for_people < 2; is_for_people++) {
         lose_partner(is_for_people);
@@ -566,8 +566,8 @@ TEST(off_for_now_gives_people_one_message)
         status.members.at[0].returning = true;
         status.members.at[0].role = "standby";
         status.members.at[0].age_ms = -1;
-        assert_has(next_message(60).title, "office: Node 2 goes on alone");
         if (!is_for_people) {
+            assert_has(next_message(60).title, "office: Node 2 goes on alone");
             assert_string_equal(next_message(60).fixed_title, "office: Node 1 is unreachable");
         }
         assert_silence(3600);
@@ -770,7 +770,7 @@ int main(void)
         cmocka_unit_test(an_end_is_not_left_to_a_cause_that_people_were_not_told),
         cmocka_unit_test(a_node_that_is_removed_is_not_said_to_be_back),
         cmocka_unit_test(a_node_that_stands_back_is_not_said_to_rejoin_by_itself),
-        cmocka_unit_test(off_for_now_gives_people_one_message),
+        cmocka_unit_test(off_for_now_gives_people_no_message_until_the_node_is_back),
         cmocka_unit_test(people_hear_late_of_a_partner_that_a_node_has_not_reached_since_its_start),
         cmocka_unit_test(a_node_that_hears_one_with_quorum_leaves_the_message_to_that),
         cmocka_unit_test(a_node_that_a_peer_cannot_reach_is_not_also_said_to_lag),

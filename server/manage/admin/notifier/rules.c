@@ -131,7 +131,7 @@ static void set_for_people(
     }
     if (kind == ALERT_IS_NODE_SILENT && pair_is_alone_for_now(status)) {
         ret->cause = notify_key(ALERT_IS_NO_MAJORITY, 0, NULL, NULL);
-        ret->is_in_end_of_cause = true;
+        ret->continues_cause = true; /* the owner has confirmed it himself */
     }
     ret->is_start_unknown = kind == ALERT_IS_NODE_SILENT && member != NULL && member->age_ms < 0;
     if (kind == ALERT_IS_NO_MAJORITY) {

@@ -284,17 +284,17 @@ static void watch_message(const struct schedule *s, struct schedule_entry *e, in
     }
 }
 
-/* Counts what people learn from the end of the cause of @e as delivered. */
+/* Counts what people learn from the messages about the cause of @e as delivered. */
 static void follow_cause(struct schedule *s, struct schedule_entry *e)
 {
-    const struct schedule_entry *cause = e->alert.cause == 0 ? NULL : find(s, e->alert.cause);
+    struct schedule_entry *cause = e->alert.cause == 0 ? NULL : find(s, e->alert.cause);
 
     if (cause == NULL || cause->is_present || cause->counter == 0) {
         return;
     }
-    if (e->alert.is_in_end_of_cause) {
-        if (e->is_present && !schedule_is_open(e) && !schedule_is_open(cause) &&
-            cause->counted_ms >= e->began_ms) {
+    if (e->alert.continues_cause) {
+        if (e->is_present && schedule_is_open(cause)) {
+            adopt(s, cause, next_counter(cause, KNOWN_NOTHING, s->wall_ms));
             adopt(s, e, next_counter(e, KNOWN_WARNING, s->wall_ms));
         }
     } else if (

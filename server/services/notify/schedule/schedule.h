@@ -54,7 +54,7 @@ struct notify_alert {
     /* For people alone */
     uint32_t cause;          /* the key of the alert from which it follows; 0: none */
     bool adds_nothing;       /* to the message of its cause */
-    bool is_in_end_of_cause; /* the message with the end of its cause tells it */
+    bool continues_cause;    /* it is the same failure to them, which ends when this alert does */
     bool is_start_unknown;   /* it may be much older than this node's process */
     int64_t people_delay_ms; /* 0: `delay_ms` */
     uint32_t seen_as[2];     /* the keys of the alerts by which a peer would tell it; 0: none */
