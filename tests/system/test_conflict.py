@@ -7,8 +7,10 @@ from lab import wait_for
 from rawclient import ACK, OFFER, RawClient
 from squatters import offer_of, offered, squat
 
-SQUATTED = "192.168.77.155"  # above the spare addresses
-cluster = serving(network())
+SQUATTED = "192.168.77.155"
+# Spare addresses can lie anywhere in the pool, and a client that asks for one is offered another without a probe.
+SETTINGS = network().replace("    headroom", "    spare: 0\n    headroom")
+cluster = serving(SETTINGS)
 
 
 def state_of(node, address):
@@ -80,7 +82,7 @@ def test_with_icmp_a_host_is_found_by_echo_and_with_no_it_is_not(cluster):
         address = untouched(first)
         squat(cluster, f"sq{how}", f"02:00:00:00:05:1{len(how)}", address)
         path = f"{cluster.folder}/{how}.yaml"
-        text = network().replace("        pools:", f"        conflict-detection: {how}\n        pools:")
+        text = SETTINGS.replace("        pools:", f"        conflict-detection: {how}\n        pools:")
         with open(path, "w") as f:
             f.write(text)
         cluster.nodes[1].ctl("settings", "apply", path)
