@@ -108,7 +108,7 @@ struct schedule {
     bool takes_events, is_for_people;
     bool has_changed; /* what the receiver knows has changed; for the caller to reset */
     int64_t now_ms, wall_ms;
-    /* A peer that has fallen silent may have any alert until then: this node may have been paused. */
+    /* Until then, a peer that fell silent may have any alert: this node may have been paused. */
     int64_t listens_until_ms;
     unsigned n_peers;
     struct pace pace;
