@@ -53,7 +53,7 @@ void writer_bytes(struct writer *w, struct bytes b)
 {
     uint8_t *to = reserve(w, b.n);
 
-    if (to != NULL && b.n > 0) {
+    if (!w->overrun && b.n > 0) {
         memcpy(to, b.at, b.n);
     }
 }
