@@ -129,7 +129,7 @@ def test_the_outage_and_the_recovery(lab, page):
     page.misses("Review and apply")
     page.sees("Draft: ")
     page.go("cluster")
-    page.unfold("New clients get no address from node 1", "only renews", "Node 2 is unreachable", "garage is unreachable")
+    page.unfold("New clients get no address from node 1", "Only renews.", "Node 2 is unreachable", "garage is unreachable")
     page.sees("Check that garage (backup) is on and connected.\nIf it runs, read the container's log there.")
     assert not page.named("Pause") and not page.named("Make leader") and "node rejoin" not in page.text()
     assert not page.driver.find_elements("css selector", ":is(.node, .box, .joint).well")
