@@ -252,6 +252,23 @@ TEST(what_a_peer_served_before_it_was_gone_is_not_served_again)
     assert_int_equal(count_of(REASON_SERVED_MEANWHILE), 1);
 }
 
+TEST(a_backup_does_not_count_from_a_second_relay_s_late_copy)
+{
+    const struct client_message discover = { .type = MESSAGE_DISCOVER, .client = 1 };
+
+    node.lan.thresholds[0].ms = 10000;
+    assert_int_equal(one_node_apply_settings(&node), 0);
+
+    const struct client_message copy = be_served_by_node_2();
+
+    one_node_wait(&node, 10);
+    assert_int_equal(client_send(&node, copy), 0);
+    one_node_wait(&node, 60000);
+    assert_int_equal(client_send(&node, discover), 0); /* after a reboot */
+    one_node_wait(&node, 10000);
+    assert_int_equal(client_send(&node, discover), 1);
+}
+
 TEST(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited)
 {
     struct client_message discover = { .type = MESSAGE_DISCOVER, .client = 1 };
@@ -535,6 +552,7 @@ int main(void)
         CASE(what_was_left_to_a_peer_is_forgotten_when_the_client_has_a_new_wish),
         CASE(a_request_that_a_node_takes_over_does_not_show_that_its_own_offers_arrive),
         CASE(rule_33_a_lease_that_a_peer_commits_ends_the_watch),
+        CASE(a_backup_does_not_count_from_a_second_relay_s_late_copy),
         CASE(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited),
         CASE(a_peer_whose_offers_clients_pass_over_is_unreachable),
         CASE(clients_that_have_waited_at_a_full_pool_show_no_fault_of_a_peer),

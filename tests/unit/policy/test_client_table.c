@@ -253,12 +253,26 @@ TEST(a_lease_that_commits_on_any_node_ends_the_observation)
     CLEANUP(observed_freep) struct observed *o = NULL;
 
     assert_int_equal(observed_new(&o, 8, 1), 0);
-    assert_int_equal(observed_note(o, key("c1"), moment(100, 999999)), 0);
+    assert_int_equal(observed_note(o, key("c1"), moment(100, 999000)), 0);
     assert_int_equal(observed_note(o, key("c1"), moment(5100, 1000099)), 5000);
     assert_int_equal(observed_note(o, key("c1"), moment(9100, 1006000)), 0);
     assert_int_equal(observed_note(o, key("c1"), moment(9200, 1006000)), 100);
     observed_remove(o, key("c1"));
     assert_int_equal(observed_note(o, key("c1"), moment(9300, 1006000)), 0);
+}
+
+TEST(a_message_right_after_the_lease_starts_the_timer_only_if_the_client_goes_on)
+{
+    CLEANUP(observed_freep) struct observed *o = NULL;
+    struct observed_moment frozen = moment(4100, 1000099);
+
+    assert_int_equal(observed_new(&o, 8, 1), 0);
+    assert_int_equal(observed_note(o, key("c1"), moment(100, 1000099)), 0);
+    assert_int_equal(observed_note(o, key("c1"), moment(200, 1000099)), 100);
+    frozen.cluster_time = at(1000100); /* the timer must also run if cluster time does not */
+    assert_int_equal(observed_note(o, key("c1"), frozen), 0);
+    frozen.now = at(8100);
+    assert_int_equal(observed_note(o, key("c1"), frozen), 4000);
 }
 
 static int64_t choosing_after(struct observed *o, enum observed_step step, struct observed_moment m)
@@ -318,6 +332,8 @@ int main(void)
         cmocka_unit_test(rule_26_offers_that_are_not_taken_up_are_counted),
         cmocka_unit_test(rule_44_a_client_goes_unanswered_since_its_first_message),
         cmocka_unit_test(a_lease_that_commits_on_any_node_ends_the_observation),
+        cmocka_unit_test(
+            a_message_right_after_the_lease_starts_the_timer_only_if_the_client_goes_on),
         cmocka_unit_test(a_client_asks_for_its_choice_until_it_searches_again_or_has_a_lease),
         cmocka_unit_test(two_quiet_minutes_end_the_observation),
     };

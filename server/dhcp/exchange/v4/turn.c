@@ -5,7 +5,6 @@
 
 enum {
     ROWS_OF_CLIENT_MAX = 16, /* bounds the search; a client may have many old leases */
-    REPEAT_MS = 500,         /* the copies of a message by several paths are closer together */
     PAUSE_MS = 1250,         /* with the interval of status messages, this is the peer timeout */
 };
 
@@ -307,7 +306,7 @@ static enum reason decide_turn(
     end_rapid_commits(x, e);
     exchange4_note_unrecorded(x, e);
     observe(x, e, cluster_time, &facts);
-    e->is_repeated = e->head.deferred_since.ms < 0 && facts.choosing_ms >= REPEAT_MS;
+    e->is_repeated = e->head.deferred_since.ms < 0 && facts.choosing_ms >= OBSERVED_COPY_MS;
     responder_decide(&facts, &verdict);
     /* The ACK to an earlier copy has ended the client's waiting time, but each path needs one. */
     if (is_too_early(verdict.turn.reason) && (e->knows_more || exchange4_was_acknowledged(x, e))) {

@@ -4,8 +4,12 @@
 
 #include "base/err.h"
 
-/* In a record, `count` is 1 once the client has selected an offer,
- * and `mark` is the time of that. */
+/* The bits of a record's `count` */
+enum {
+    HAS_SELECTED = 1, /* an offer; `mark` is the time of that */
+    MAY_BE_COPY = 2,  /* it began right after the client's lease, so nobody may be waiting */
+};
+
 struct observed {
     struct client_table *table;
 };
@@ -41,7 +45,11 @@ static bool is_over(const struct client_record *record, struct observed_moment m
 int64_t observed_note(struct observed *o, struct client_key key, struct observed_moment moment)
 {
     struct client_record *record = client_table_find(o->table, key);
-    bool begins = record == NULL || is_over(record, moment);
+    const bool is_new = record == NULL || is_over(record, moment);
+    const bool follows_copy = !is_new && (record->count & MAY_BE_COPY) != 0 &&
+                              moment.now.ms - record->since.ms >= OBSERVED_COPY_MS;
+    const bool follows_lease = moment.last_committed.ms >= 0 &&
+                               moment.cluster_time.ms - moment.last_committed.ms < OBSERVED_COPY_MS;
 
     if (record == NULL) {
         record = client_table_touch(o->table, key, moment.now);
@@ -51,15 +59,16 @@ int64_t observed_note(struct observed *o, struct client_key key, struct observed
     if (record == NULL) {
         return 0;
     }
-    if (begins) {
+    if (is_new || follows_copy) {
         record->since = moment.now;
         record->since_cluster = moment.cluster_time;
+        record->count = is_new && follows_lease ? MAY_BE_COPY : 0;
     }
-    if (begins || moment.step == OBSERVED_DISCOVER) {
-        record->count = 0;
+    if (moment.step == OBSERVED_DISCOVER) {
+        record->count &= ~(unsigned)HAS_SELECTED;
     }
-    if (moment.step == OBSERVED_SELECTING && record->count == 0) {
-        record->count = 1;
+    if (moment.step == OBSERVED_SELECTING && (record->count & HAS_SELECTED) == 0) {
+        record->count |= HAS_SELECTED;
         record->mark = (uint64_t)moment.now.ms;
     }
     return moment.now.ms - record->since.ms;
@@ -76,7 +85,8 @@ int64_t observed_choosing(const struct observed *o, struct client_key key, struc
 {
     const struct client_record *record = client_table_find(o->table, key);
 
-    return record == NULL || record->count == 0 ? 0 : now.ms - (int64_t)record->mark;
+    return record == NULL || (record->count & HAS_SELECTED) == 0 ? 0
+                                                                 : now.ms - (int64_t)record->mark;
 }
 
 void observed_remove(struct observed *o, struct client_key key)

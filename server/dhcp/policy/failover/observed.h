@@ -10,10 +10,16 @@
  * Soft state with one timer per client and network. It starts with the first message that this node
  * receives, and is reset when a lease of the client commits or after two minutes without a message.
  * A second timer runs from the client's first REQUEST for an offer.
+ *
+ * A second relay's copy of a message can arrive after the lease has committed. So the timers of a
+ * message that closely follows a lease start again with the client's next message.
  */
 struct observed;
 
-enum { OBSERVED_QUIET_MS = 120000 };
+enum {
+    OBSERVED_QUIET_MS = 120000,
+    OBSERVED_COPY_MS = 500, /* the copies of a message by several paths are closer together */
+};
 
 int observed_new(struct observed **ret_observed, unsigned max, uint64_t seed);
 struct observed *observed_free(struct observed *o);
