@@ -425,6 +425,20 @@ TEST(the_last_node_hosts_the_dead_one_and_the_relays_that_miss_it)
     assert_non_null(strstr(status.verdict.clients, "Failover has not been seen yet for branch."));
 }
 
+TEST(a_node_that_has_heard_nobody_since_its_start_does_not_call_its_partner_down)
+{
+    start_alone();
+    members[1].age_ms = -1;
+    assert_string_equal(
+        judge()->headline, "attic has heard neither cellar nor a client since its start");
+    assert_string_equal(status.alerts.at[0].title, status.verdict.headline);
+    assert_non_null(strstr(status.alerts.at[0].effect, "Clients that reach attic are served."));
+    assert_non_null(strstr(status.alerts.at[0].steps.at[0], "the switch port of attic"));
+    status.counters.datagrams_received = 1;
+    assert_string_equal(judge()->headline, "attic has taken over");
+    assert_not_advised("switch port");
+}
+
 TEST(a_network_that_only_one_router_relays_is_not_said_to_fail_over)
 {
     service[1].only_relay = "10.0.2.251";
@@ -878,6 +892,7 @@ int main(void)
         CASE(a_network_is_served_until_its_last_subnet_is_full),
         CASE(each_family_needs_its_own_evidence),
         CASE(the_last_node_hosts_the_dead_one_and_the_relays_that_miss_it),
+        CASE(a_node_that_has_heard_nobody_since_its_start_does_not_call_its_partner_down),
         CASE(a_network_that_only_one_router_relays_is_not_said_to_fail_over),
         CASE(a_fault_in_the_last_of_many_networks_is_listed_first),
         CASE(a_sound_cluster_is_well),

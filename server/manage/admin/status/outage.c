@@ -288,11 +288,22 @@ bool outage_is_harmless(const struct status *status, struct instant now)
            !is_soon(o->reserved_until_ms, now) && !is_soon(o->spares_until_ms, now);
 }
 
+/* Returns whether this node of a pair has heard neither its partner nor a client since its start.
+ * The fault may then be its own switch port, and the partner may be serving everybody. */
+static bool has_heard_nobody(const struct status *status)
+{
+    const struct status_member *partner = status_member_of(status, pair_partner(status));
+
+    return status->outage.serves && partner != NULL && partner->age_ms < 0 &&
+           status->counters.datagrams_received == 0;
+}
+
 bool outage_has_taken_over(const struct status *status)
 {
     const struct status_member *partner = status_member_of(status, pair_partner(status));
 
     return status->outage.serves && partner != NULL && !partner->fresh &&
+           !has_heard_nobody(status) &&
            (partner->rank == NULL || strcmp(partner->rank, RANK_MAIN) == 0);
 }
 
@@ -349,6 +360,10 @@ const char *outage_sentence(
 
     if (status->is_witness) {
         return "Clients may get no address: the witness cannot tell.";
+    }
+    if (has_heard_nobody(status) && !is_stuck(status)) {
+        return status_print(
+            arena, "Clients that reach %s are served.", advice_name(status, arena, status->node));
     }
     if (is_stuck(status) && (o->unlimited || !o->serves)) {
         return status_print(
@@ -564,6 +579,13 @@ const char *outage_news(const struct status *status, struct arena *arena)
     if (lost.n == 0) {
         return "The nodes cannot store changes";
     }
+    if (has_heard_nobody(status)) {
+        return status_print(
+            arena,
+            "%s has heard neither %s nor a client since its start",
+            advice_name_first(status, arena, status->node),
+            advice_name(status, arena, lost.at[0]));
+    }
     advice_put_nodes(&t, status, &lost);
     return status_print(arena, "%s %s", buffer, lost.n == 1 ? "is down" : "are unreachable");
 }
@@ -647,6 +669,7 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
     alerts_set_flag(a, "keep_running", must_keep_running(status));
     alerts_set_flag(a, "unlimited", status->outage.unlimited);
     alerts_set_flag(a, "serves", status->outage.serves);
+    alerts_set_flag(a, "heard_nobody", has_heard_nobody(status));
     alerts_set_flag(a, "taken_over", outage_has_taken_over(status));
     alerts_raise(a, ALERT_IS_NO_MAJORITY);
     if (status->lacks_log) {
