@@ -19,6 +19,7 @@ import pytest
 from conftest import LEASEHOLD, ask_for_text, name_host, network, no_crash, offline_ca_lab
 from for_now import go_on_alone
 from lab import PATIENCE_S, wait_for
+from rawclient import DISCOVER, RawClient
 from receiver_servers import WebServer
 from segments import Segment, served
 from terminal import on_a_terminal
@@ -432,3 +433,19 @@ def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_pa
 
         check(fixed, "title", "lab: Test from node 1", "lab: gw-a is down: node 2 keeps serving clients")
         check(named, "display_title", "lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over")
+
+
+def test_a_client_that_the_backup_has_answered_has_the_name_of_its_reservation():
+    mac = "02:00:00:00:07:01"
+    with offline_ca_lab(2) as lab, contextlib.ExitStack() as stack:
+        webs = [stack.enter_context(contextlib.closing(WebServer(node.namespace, 8080))) for node in lab.nodes.values()]
+        lab.start(network(), "notify: {to: [{ntfy: 'http://127.0.0.1:8080/ops', also: [backup-answering]}]}\n")
+        lab.nodes[1].ctl("reservation", "add", "192.168.77.20", "--hw-address", mac, "--comment", "Домофон")
+        client = RawClient(lab, lab.add_client("door", mac), mac=bytes.fromhex(mac.replace(":", "")))
+
+        def is_told():
+            client.new_transaction()
+            client.send(DISCOVER, secs=100)
+            return [request.body.decode() for web in webs for request in web.requests]
+
+        assert "answered `Домофон` in lan as the backup" in wait_for(is_told, 2 * PATIENCE_S, 1)[0]

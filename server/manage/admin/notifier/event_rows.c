@@ -80,7 +80,7 @@ static void add_name(const char *database, json_t *event)
     json_decref(rows);
 }
 
-/* The same for the client that a backup server has answered, of which only the MAC is known. */
+/* Names the client that a backup server has answered as Activity does. Only its MAC is known. */
 static void add_name_by_mac(const char *database, json_t *event)
 {
     const char *mac = member_text(event, "hw_address");
@@ -92,8 +92,10 @@ static void add_name_by_mac(const char *database, json_t *event)
     json_t *rows = query(
         database,
         "SELECT coalesce((SELECT label FROM labels WHERE kind = 'hw-address' AND value = '%s'),"
+        " (SELECT max(nullif(comment, '')) FROM reservations WHERE hw_address = '%s'),"
         " (SELECT max(coalesce(hostname, client_hostname)) FROM leases WHERE hw_address = '%s'))"
         " AS name",
+        mac,
         mac,
         mac);
 
