@@ -253,10 +253,10 @@ def test_home_shows_a_pair_from_its_first_minute_to_a_failover():
             has_rows(page, "gw-a main Unreachable", "phones .* gw-b: answers .*")
             assert page.driver.execute_script(READY) == []
             is_calm_and_plain(page)
-            page.misses("is silent")
+            page.misses("silent: ")
             with contextlib.closing(RawClient(lab, cables["phones"])) as late:
                 assert late.obtain()
-            has_rows(page, "phones relays 10.20.0.251 is silent 10.20.0.252 gw-a.*", "cameras relays 10.30.0.251 10.30.0.252 .*")
+            has_rows(page, "phones relays silent: 10.20.0.251 10.20.0.252 gw-a.*", "cameras relays 10.30.0.251 10.30.0.252 .*")
             is_calm_and_plain(page)
             page.looks_right("taken-over")
             page.driver.execute_script(AS_LONE_RELAY)
