@@ -91,7 +91,7 @@ function relayBox(relays) {
     all.length > 1 ? "relays " : "relay ",
     h("span", {},
       shown.map(({ address, fault, isSilent }) => (isSilent && !fault
-        ? h("span", { class: "quiet" }, `silent: ${address}`)
+        ? h("span", { class: "quiet" }, "silent: ", h("s", {}, address))
         : h(fault ? "b" : "span", {}, `${address} ${fault}`))),
       all.length > shown.length && h("span", {}, `and ${all.length - shown.length} more`)));
 }
