@@ -434,6 +434,9 @@ TEST(a_node_that_has_heard_nobody_since_its_start_does_not_call_its_partner_down
     assert_string_equal(status.alerts.at[0].title, status.verdict.headline);
     assert_non_null(strstr(status.alerts.at[0].effect, "Clients that reach attic are served."));
     assert_non_null(strstr(status.alerts.at[0].steps.at[0], "the switch port of attic"));
+    status.outage.unlimited = false;
+    assert_non_null(strstr(judge()->clients, "Clients that reach attic are served for now."));
+    status.outage.unlimited = true;
     status.counters.datagrams_received = 1;
     assert_string_equal(judge()->headline, "attic has taken over");
     assert_not_advised("switch port");

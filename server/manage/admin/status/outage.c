@@ -307,13 +307,18 @@ bool outage_has_taken_over(const struct status *status)
            (partner->rank == NULL || strcmp(partner->rank, RANK_MAIN) == 0);
 }
 
-static const char *served_clients(const struct status *status, enum outage_reach reach)
+static const char *served_clients(
+    const struct status *status, struct arena *arena, enum outage_reach reach)
 {
     if (status->holds.renew.n > 0) {
         return "Some clients";
     }
     if (reach == OUTAGE_HAS_GAP) {
         return "Others";
+    }
+    if (has_heard_nobody(status)) {
+        return status_print(
+            arena, "Clients that reach %s", advice_name(status, arena, status->node));
     }
     return reach == OUTAGE_REACHES_ALL && status->outage.unlimited && status->outage.leases == 0 &&
                    used_up_in(status) == NULL
@@ -330,7 +335,10 @@ static const char *forecast_sentence(
 
     if (o->serves) {
         strbuf_printf(
-            &t, "%s are served%s", served_clients(status, reach), o->unlimited ? "" : " for now");
+            &t,
+            "%s are served%s",
+            served_clients(status, arena, reach),
+            o->unlimited ? "" : " for now");
     } else {
         strbuf_printf(
             &t,
@@ -360,10 +368,6 @@ const char *outage_sentence(
 
     if (status->is_witness) {
         return "Clients may get no address: the witness cannot tell.";
-    }
-    if (has_heard_nobody(status) && !is_stuck(status)) {
-        return status_print(
-            arena, "Clients that reach %s are served.", advice_name(status, arena, status->node));
     }
     if (is_stuck(status) && (o->unlimited || !o->serves)) {
         return status_print(
