@@ -1,7 +1,7 @@
 # A witness (docs/guides/INSTALL.md). ./leasehold stays empty, unless you write node.yaml yourself.
 services:
   leasehold:
-    image: leasehold:0.9.0
+    image: leasehold:0.10.0
     ports: ["6767:6767", "8443:8443"] # for the servers, and for the dashboard
     environment: # as given to `up`, unless you write NAME=VALUE here
       - LEASEHOLD_JOIN
