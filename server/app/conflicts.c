@@ -108,20 +108,25 @@ static struct ip4 free_address(
 }
 
 /*
- * Sends an ordinary ARP request from this node's address. An ARP probe with sender 0.0.0.0 would
- * make a node that is just configuring the address give it up (RFC 5227 2.1.1). Only the request
- * for this node's own address has to use 0.0.0.0.
+ * Returns the sender of an ARP request for @address on @link: this node's own address. The sender
+ * 0.0.0.0 would make a host that is just checking @address give it up (RFC 5227 2.1.1). Only the
+ * request for this node's own address has to use 0.0.0.0.
  */
-static void send_arp_request(struct app *a, const struct unique_address *unique, struct ip4 address)
+static struct ip4 arp_sender(const struct app *a, unsigned link, struct ip4 address)
 {
     const struct subnet *subnet = network_map_subnet_of(store_map(a->store), address, NULL);
-    struct ip4 own = subnet == NULL ? IP4_ANY : udp_local_in(a->udp, unique->link, subnet->prefix);
-    struct ip4 sender = ip4_is_any(own) ? udp_link_status(a->udp, unique->link).local : own;
+    struct ip4 own = subnet == NULL ? IP4_ANY : udp_local_in(a->udp, link, subnet->prefix);
+    struct ip4 sender = ip4_is_any(own) ? udp_link_status(a->udp, link).local : own;
 
+    return ip4_equal(sender, address) ? IP4_ANY : sender;
+}
+
+static void send_arp_request(struct app *a, const struct unique_address *unique, struct ip4 address)
+{
     neighbours_send_arp_request(
         a->neighbours,
         udp_link_state(a->udp, unique->link),
-        ip4_equal(sender, address) ? IP4_ANY : sender,
+        arp_sender(a, unique->link, address),
         address);
 }
 
@@ -273,6 +278,8 @@ bool app_probe(const struct app *a, unsigned link, struct probe *p)
     const struct neighbour_link target = {
         .link = udp_link_state(a->udp, link),
         .own = udp_own_addresses(a->udp),
+        /* No host checks a service address, and Linux's proxy ARP does not answer 0.0.0.0. */
+        .sender = p->skips_own ? IP4_ANY : arp_sender(a, link, p->address),
     };
 
     return neighbours_probe(a->neighbours, &target, p);
@@ -295,7 +302,8 @@ static const struct link_state *link_of_network6(const struct app *a, struct byt
 bool app_probe6(void *data, struct bytes network, struct probe *p)
 {
     const struct app *a = data;
-    const struct neighbour_link target = { .link = link_of_network6(a, network) };
+    const struct neighbour_link target = { .link = link_of_network6(a, network),
+                                           .own = udp_own_addresses(a->udp) };
 
     if (app_is_witness(a) || (target.link == NULL && ip6_is_link_local(p->address6))) {
         return false;

@@ -23,9 +23,7 @@ static bool has_mac(const uint8_t (*macs)[MAC_SIZE], unsigned n, const struct ha
 
 static bool is_own_mac(const struct app *a, const struct hardware *mac)
 {
-    const struct own_addresses *own = udp_own_addresses(a->udp);
-
-    return has_mac(own->macs, own->n_macs, mac);
+    return own_addresses_have_mac(udp_own_addresses(a->udp), hardware_address(mac));
 }
 
 static const struct node_addresses *addresses_of_node(const struct app *a, uint32_t node)

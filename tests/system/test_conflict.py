@@ -1,4 +1,5 @@
 """An address that somebody uses without a lease is offered to nobody, on no node."""
+import socket
 import time
 
 from api_socket import get
@@ -42,6 +43,19 @@ def test_a_squatted_address_is_passed_over_within_500_ms_and_quarantined_everywh
     assert "event=address-conflict address=192.168.77.155" in cluster.nodes[1].log_text()
     assert counters(cluster.nodes[1])["quarantined"] == before + 1
     assert equal_rows(cluster)
+    client.close()
+
+
+def test_a_probe_does_not_look_like_a_host_that_wants_the_address(cluster):
+    """A host that is checking its new address declines it if somebody asks for it from 0.0.0.0 (RFC 5227, 2.1.1)."""
+    namespace, address = cluster.add_client("checker", "02:00:00:00:05:06"), untouched(190)
+    client = RawClient(cluster, namespace)
+    with cluster.lan_socket(namespace) as wire:
+        assert offer_of(cluster, client, address)[0].yiaddr == address
+        wire.settimeout(1)
+        frames = iter(lambda: wire.recv(2048), None)
+        request = next(f for f in frames if f[12:14] == b"\x08\x06" and f[38:42] == socket.inet_aton(address))
+    assert socket.inet_ntoa(request[28:32]) in [node.address for node in cluster.nodes.values()]
     client.close()
 
 

@@ -46,6 +46,7 @@ def test_the_address_has_one_holder_and_fails_over_while_the_witness_leads():
     with offline_ca_lab(families="46") as lab:
         first, second, witness = lab.nodes.values()
         make_witness(witness)
+        lab.plug(second.namespace, "lan1", "lan")  # Linux answers the node's own probe on this card
         lab.start(SETTINGS)
         let_lead(lab, first)  # a witness that has won the first election would hand over during the cut
         with link_cut(lab, first, second):

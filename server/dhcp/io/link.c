@@ -174,19 +174,48 @@ static void add_mac(struct own_addresses *own, const uint8_t *mac)
     }
 }
 
-static void add_mac_of(struct own_addresses *own, const struct ifaddrs *packet)
+static bool is_packet(const struct ifaddrs *a)
+{
+    return a->ifa_addr != NULL && a->ifa_addr->sa_family == AF_PACKET;
+}
+
+/* Reads the MAC address of the entry @packet. Returns false if it is not of Ethernet. */
+static bool mac_of(const struct ifaddrs *packet, uint8_t ret_mac[MAC_SIZE])
 {
     struct sockaddr_ll of;
 
     memcpy(&of, packet->ifa_addr, sizeof of);
-    if (of.sll_hatype == ARPHRD_ETHER && of.sll_halen == MAC_SIZE) {
-        add_mac(own, of.sll_addr);
+    memcpy(ret_mac, of.sll_addr, MAC_SIZE);
+    return of.sll_hatype == ARPHRD_ETHER && of.sll_halen == MAC_SIZE;
+}
+
+static void add_mac_of(struct own_addresses *own, const struct ifaddrs *packet)
+{
+    uint8_t mac[MAC_SIZE];
+
+    if (mac_of(packet, mac)) {
+        add_mac(own, mac);
     }
 }
 
-static bool is_packet(const struct ifaddrs *a)
+static int read_all_macs(const struct ifaddrs *all, struct own_addresses *ret_own)
 {
-    return a->ifa_addr != NULL && a->ifa_addr->sa_family == AF_PACKET;
+    size_t n = 0;
+
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        n += is_packet(a);
+    }
+    ret_own->all_macs = calloc(n + 1, MAC_SIZE);
+    if (ret_own->all_macs == NULL) {
+        own_addresses_free(ret_own);
+        return ERR_NOMEM;
+    }
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        if (is_packet(a) && mac_of(a, ret_own->all_macs[ret_own->n_all_macs])) {
+            ret_own->n_all_macs++;
+        }
+    }
+    return 0;
 }
 
 /*
@@ -235,7 +264,10 @@ int link_read(
             link_read_interface(fd, names[i], &ret_links[i]);
         }
         r = read_addresses(all, n, ret_links, ret_own);
-        read_macs(all, n, ret_links, ret_own);
+        if (r == 0) {
+            read_macs(all, n, ret_links, ret_own);
+            r = read_all_macs(all, ret_own);
+        }
         freeifaddrs(all);
     }
     (void)close(fd);
@@ -319,7 +351,18 @@ int link_read_addresses(struct addresses *kernel, struct interface_addresses *re
 void own_addresses_free(struct own_addresses *own)
 {
     free(own->list);
+    free(own->all_macs);
     *own = (struct own_addresses){ 0 };
+}
+
+bool own_addresses_have_mac(const struct own_addresses *own, struct bytes mac)
+{
+    for (unsigned i = 0; i < own->n_all_macs; i++) {
+        if (bytes_equal(bytes_of(own->all_macs[i], MAC_SIZE), mac)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool own_addresses_contain(const struct own_addresses *own, struct ip4 address)

@@ -42,6 +42,9 @@ struct own_addresses {
     /* The MAC addresses that may answer ARP for one of these; those of the links first. */
     unsigned n_macs;
     uint8_t macs[GOSSIP_MACS_MAX][MAC_SIZE];
+    /* Those of all interfaces. Linux answers a request from 0.0.0.0 even on one without address. */
+    unsigned n_all_macs;
+    uint8_t (*all_macs)[MAC_SIZE];
 };
 
 /*
@@ -70,5 +73,8 @@ bool link_is_up(int fd, const char name[IFNAMSIZ]);
 
 bool own_addresses_contain(const struct own_addresses *own, struct ip4 address);
 void own_addresses_free(struct own_addresses *own);
+
+/* Returns whether any interface of this host has the MAC address @mac. */
+bool own_addresses_have_mac(const struct own_addresses *own, struct bytes mac);
 
 #endif

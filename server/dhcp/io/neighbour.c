@@ -41,6 +41,8 @@ struct running_probe {
     char name[IFNAMSIZ];
     bool is_ethernet;
     uint8_t mac[PROBE_MAC_SIZE];
+    struct ip4 sender;
+    const struct own_addresses *own;
     bool is_own;     /* the address belongs to this host */
     bool has_failed; /* a request could not be sent */
     bool has_control_answered;
@@ -76,7 +78,7 @@ static void send_arp(const struct neighbours *n, const struct running_probe *q)
 {
     uint8_t packet[PROBE_ARP_SIZE];
 
-    probe_arp_build(packet, q->mac, q->probe->address);
+    probe_request_build(packet, q->mac, q->sender, q->probe->address);
     broadcast_arp(n, q->index, packet);
 }
 
@@ -227,12 +229,10 @@ static void finish_in_use(
     for (unsigned i = 0; i < PROBES_MAX; i++) {
         struct running_probe *q = &n->running[i];
         bool is_meant = q->probe != NULL && is_answer_to(q, target_of(q->probe), index, address);
-        bool is_ours =
-            hardware->n == PROBE_MAC_SIZE && memcmp(hardware->address, q->mac, PROBE_MAC_SIZE) == 0;
 
         q->has_control_answered |=
             q->probe != NULL && is_answer_to(q, q->probe->control, index, address);
-        if (is_meant && !is_ours) {
+        if (is_meant && !own_addresses_have_mac(q->own, hardware_address(hardware))) {
             finish(q, &result);
         }
     }
@@ -419,6 +419,8 @@ bool neighbours_probe(struct neighbours *n, const struct neighbour_link *where, 
     q->has_failed = false;
     q->has_control_answered = false;
     q->index = link->index;
+    q->sender = where->sender;
+    q->own = where->own;
     q->is_ethernet = link->is_ethernet;
     memcpy(q->name, link->name, sizeof q->name);
     memcpy(q->mac, link->mac, sizeof q->mac);

@@ -40,6 +40,7 @@ int neighbours_new(
 struct neighbour_link {
     const struct link_state *link;   /* may be NULL for PROBE_ICMP6 */
     const struct own_addresses *own; /* this host's addresses count as in use */
+    struct ip4 sender;               /* of ARP requests */
 };
 
 /* Starts the probe @p. Returns false if PROBES_MAX are in progress, if ARP or ND is needed and the

@@ -36,12 +36,6 @@ void probe_request_build(
     writer_u32(&w, address.value);
 }
 
-void probe_arp_build(
-    uint8_t out[PROBE_ARP_SIZE], const uint8_t mac[PROBE_MAC_SIZE], struct ip4 address)
-{
-    probe_request_build(out, mac, IP4_ANY, address);
-}
-
 void probe_announcement_build(
     uint8_t out[PROBE_ARP_SIZE], const uint8_t mac[PROBE_MAC_SIZE], struct ip4 address)
 {

@@ -15,13 +15,8 @@ enum {
     PROBE_ECHO_SIZE = 8 + 16, /* header and data */
 };
 
-/* Builds an ARP probe for @address. Its sender address 0.0.0.0 pollutes no cache (RFC 5227
- * 2.1.1). */
-void probe_arp_build(
-    uint8_t out[PROBE_ARP_SIZE], const uint8_t mac[PROBE_MAC_SIZE], struct ip4 address);
-
-/* Builds an ordinary ARP request for @address from @sender at @mac. Unlike a probe, it does not
- * deter a host that is about to configure the address. */
+/* Builds an ARP request for @address from @sender at @mac. From IP4_ANY it is a probe in the sense
+ * of RFC 5227 2.1.1, which deters a host that is about to configure the address. */
 void probe_request_build(
     uint8_t out[PROBE_ARP_SIZE],
     const uint8_t mac[PROBE_MAC_SIZE],

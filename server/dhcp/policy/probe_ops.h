@@ -15,7 +15,7 @@ enum { PROBES_MAX = 64 }; /* concurrent probes; further addresses are offered un
 
 enum probe_kind {
     PROBE_NONE,
-    PROBE_ARP,   /* an RFC 5227 probe on the client's link */
+    PROBE_ARP,   /* an ARP request on the client's link */
     PROBE_ICMP,  /* an ICMP echo request, routed normally */
     PROBE_ND,    /* a Neighbor Solicitation on the link (RFC 4861 7.2.2) */
     PROBE_ICMP6, /* an ICMPv6 echo request; also a solicitation if on-link */

@@ -16,7 +16,7 @@ TEST(rfc_5227_a_probe_asks_for_the_address_and_claims_none)
     };
     uint8_t packet[PROBE_ARP_SIZE];
 
-    probe_arp_build(packet, mac, address);
+    probe_request_build(packet, mac, IP4_ANY, address);
     assert_memory_equal(packet, expected, sizeof expected);
 }
 
@@ -24,7 +24,7 @@ TEST(rfc_5227_an_announcement_is_a_request_about_the_sender_s_own_address)
 {
     uint8_t probe[PROBE_ARP_SIZE], packet[PROBE_ARP_SIZE];
 
-    probe_arp_build(probe, mac, address);
+    probe_request_build(probe, mac, IP4_ANY, address);
     probe_announcement_build(packet, mac, address);
     assert_memory_equal(packet, probe, 14);
     assert_memory_equal(packet + 14, packet + 24, 4);
@@ -53,7 +53,7 @@ TEST(rfc_826_a_reply_and_a_request_say_who_has_the_address)
     assert_int_equal(said.address.value, address.value);
     assert_memory_equal(said.hardware.address, mac, sizeof mac);
 
-    probe_arp_build(request, mac, address);
+    probe_request_build(request, mac, IP4_ANY, address);
     assert_false(probe_arp_parse(bytes_of(request, sizeof request), &said));
 }
 
