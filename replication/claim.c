@@ -46,17 +46,16 @@ void claim_forget(struct replica *r, unsigned i)
     r->claiming.of[i] = (struct member_claims){ .number = 0 };
 }
 
-/* Returns whether claims must wait for member @i: it supports them and may still offer addresses.
+/* Returns whether claims must wait for member @i: it may still offer addresses.
  * While this node starts, a member that has sent nothing yet is assumed to be up. A witness offers
  * nothing, so no client waits for the round trip to it. */
 static bool must_reply(const struct replica *r, unsigned i)
 {
     const struct member *m = &r->status.members[i];
-    bool may_know = !m->has_reported || r->claiming.of[i].number != 0;
     struct instant gone_at =
         m->has_reported ? instant_add_ms(m->received_at, GONE_MS) : r->upkeep.starting_until;
 
-    return i != r->status.self && m->role == MEMBER_VOTER && !m->is_witness && may_know &&
+    return i != r->status.self && m->role == MEMBER_VOTER && !m->is_witness &&
            !m->is_disconnected && instant_before(replica_now(r), gone_at);
 }
 

@@ -79,7 +79,6 @@ void fence_fill_hello(const struct fence *f, struct peer_hello *hello)
     hello->n_replaced = f->n_replaced;
     hello->replaced = f->replaced;
     hello->state = f->state;
-    hello->serving_ms = f->serving_ms;
     hello->cluster_time = f->cluster_time;
     hello->n_voters = f->n_voters;
     hello->n_unheard = f->unheard.n;
@@ -97,10 +96,8 @@ static struct fence read_hello(const struct peer_hello *hello)
         .cluster_id = hello->cluster_id,
         .n_replaced = hello->n_replaced,
         .state = hello->state,
-        .serving_ms = hello->serving_ms,
         .cluster_time = hello->cluster_time,
-        /* An older version lists only itself and its connected peers. */
-        .n_voters = hello->state == FENCE_OLDER ? hello->n_addresses : hello->n_voters,
+        .n_voters = hello->n_voters,
         .unheard.n = hello->n_unheard,
         .removed.n = hello->n_removed,
         .dismissed.n = hello->n_dismissed,
@@ -120,12 +117,6 @@ static struct fence read_hello(const struct peer_hello *hello)
 static bool is_serving(const struct fence *f)
 {
     return f->state == FENCE_SERVING || f->state == FENCE_ESTABLISHED;
-}
-
-/* Both sides must come to the same verdict, so a peer of 0.8 or older is judged by its rules. */
-static bool have_times(const struct fence *a, const struct fence *b)
-{
-    return a->cluster_time.ms != 0 && b->cluster_time.ms != 0;
 }
 
 /* Returns whether @old began to serve while @survivor (0: not known) was silent. */
@@ -172,12 +163,7 @@ static bool has_removed(
 static bool gives_way(
     const struct fence *old, const struct fence *successor, const struct peer_replaced *entry)
 {
-    const bool is_overruled = !have_times(old, successor) && successor->cluster_id != 0 &&
-                              successor->state == FENCE_ESTABLISHED &&
-                              has_never_stopped(old, successor);
-
-    return entry != NULL && (!objects(old, entry->survivor) || is_overruled) &&
-           !has_removed(old, successor, entry);
+    return entry != NULL && !objects(old, entry->survivor) && !has_removed(old, successor, entry);
 }
 
 /* ---- Rivals */
@@ -200,22 +186,13 @@ static int64_t progress_ms(const struct fence *f, const struct fence *rival)
            (find_replaced(f, rival->cluster_id) != NULL ? FENCE_ESTABLISHED_MS : 0);
 }
 
-/* The last criterion of versions 0.5 to 0.8. Neither may win by it. */
-static bool has_served_longer(const struct fence *a, const struct fence *b)
-{
-    if (is_serving(a) != is_serving(b)) {
-        return is_serving(a);
-    }
-    return a->serving_ms > b->serving_ms && a->serving_ms - b->serving_ms > SAME_TIME_MS;
-}
-
 /*
  * Returns whether @a may go on beside its rival @b. @counts_voters is false if one is the old
  * cluster, and no operator has chosen it by removing the survivor.
  */
 static bool prevails(const struct fence *a, const struct fence *b, bool counts_voters)
 {
-    if (have_times(a, b) && has_never_stopped(a, b) != has_never_stopped(b, a)) {
+    if (has_never_stopped(a, b) != has_never_stopped(b, a)) {
         return has_never_stopped(a, b);
     }
     if ((a->state == FENCE_ESTABLISHED) != (b->state == FENCE_ESTABLISHED)) {
@@ -224,31 +201,15 @@ static bool prevails(const struct fence *a, const struct fence *b, bool counts_v
     if (counts_voters && a->n_voters != b->n_voters) {
         return a->n_voters > b->n_voters;
     }
-    if (!have_times(a, b)) {
-        return has_served_longer(a, b);
-    }
 
     const int64_t lead_ms = progress_ms(a, b) - progress_ms(b, a);
 
     return llabs(lead_ms) > SAME_TIME_MS ? lead_ms > 0 : a->cluster_id > b->cluster_id;
 }
 
-/* An older version can only be fenced, so each doubt counts in its favour. */
-static struct fence_verdict judge_older(
-    const struct fence *self, struct fence *peer, bool counts_voters)
-{
-    peer->state = peer->n_voters > 1 ? FENCE_ESTABLISHED : FENCE_SERVING;
-    peer->serving_ms = UINT64_MAX;
-    return prevails(self, peer, counts_voters) ? (struct fence_verdict){ .peer = FENCE_REPLACED }
-                                               : (struct fence_verdict){ .self = FENCE_STAND_BACK };
-}
-
 static struct fence_verdict judge_rivals(
-    const struct fence *self, struct fence *peer, bool counts_voters)
+    const struct fence *self, const struct fence *peer, bool counts_voters)
 {
-    if (peer->state == FENCE_OLDER) {
-        return judge_older(self, peer, counts_voters);
-    }
     return (struct fence_verdict){
         .self = prevails(self, peer, counts_voters) ? FENCE_GO_ON : FENCE_STAND_BACK,
         .peer = prevails(peer, self, counts_voters) ? FENCE_GO_ON : FENCE_STAND_BACK,
@@ -269,7 +230,7 @@ static enum fence_order keep_standing(const struct fence *f, const struct fence 
 struct fence_verdict fence_judge(const struct fence *self, const struct peer_hello *hello)
 {
     static const struct peer_replaced by_directory = { .survivor = 0 };
-    struct fence peer = read_hello(hello);
+    const struct fence peer = read_hello(hello);
     const struct peer_replaced *of_self = find_replaced(&peer, self->cluster_id);
     const struct peer_replaced *of_peer =
         has_former_dir(self, hello) ? &by_directory : find_replaced(self, peer.cluster_id);
@@ -295,17 +256,12 @@ struct fence_verdict fence_judge(const struct fence *self, const struct peer_hel
 
 void fence_fill_refusal(const struct fence *self, struct fence_verdict v, struct peer_refusal *r)
 {
-    r->is_replaced = v.peer == FENCE_REPLACED;
     r->order = v.peer;
     r->own_order = v.self;
     r->cluster_id = self->cluster_id;
 }
 
-struct fence_verdict fence_read_refusal(const struct fence *self, const struct peer_refusal *r)
+struct fence_verdict fence_read_refusal(const struct peer_refusal *r)
 {
-    if (r->is_replaced && r->order == FENCE_GO_ON) { /* an older version has heard no objection */
-        return (struct fence_verdict){ objects(self, 0) ? FENCE_GO_ON : FENCE_REPLACED,
-                                       FENCE_GO_ON };
-    }
     return (struct fence_verdict){ r->order, r->own_order };
 }

@@ -20,7 +20,6 @@ enum { FENCE_ESTABLISHED_MS = 5 * 60000 };
 
 /* What a node says of itself in its Hello. The numbers are part of the peer protocol. */
 enum fence_state {
-    FENCE_OLDER = 0,   /* it runs version 0.4, which says nothing, and cannot stand back */
     FENCE_WAITING = 1, /* it has started, or has been without a majority (contact.c) */
     FENCE_SERVING = 2,
     FENCE_ESTABLISHED = 3, /* its cluster has served for minutes, or ever since its recovery */
@@ -56,8 +55,7 @@ struct fence {
     unsigned n_replaced;
     struct peer_replaced replaced[RECOVERIES_MAX];
     enum fence_state state;
-    uint64_t serving_ms;         /* of its cluster, without a break; by monotonic clocks */
-    struct instant cluster_time; /* 0: it has no log, or runs a version before 0.9 */
+    struct instant cluster_time; /* 0: it has no log */
     unsigned n_voters;
     struct node_set unheard;
     struct node_set removed;       /* from its cluster; the last ones, if there are more */
@@ -92,6 +90,6 @@ struct fence_verdict fence_judge(const struct fence *self, const struct peer_hel
 
 /* Adds the verdict @v of @self to a Refusal, and reads it at the other end. */
 void fence_fill_refusal(const struct fence *self, struct fence_verdict v, struct peer_refusal *r);
-struct fence_verdict fence_read_refusal(const struct fence *self, const struct peer_refusal *r);
+struct fence_verdict fence_read_refusal(const struct peer_refusal *r);
 
 #endif

@@ -45,7 +45,6 @@ struct fence replica_fence(const struct replica *r)
     f.node = r->config.node;
     f.n_voters = status_count_voters(&r->status);
     f.state = replica_stands_back(r) ? FENCE_STANDS_BACK : contact_state(r);
-    f.serving_ms = contact_serving_ms(r);
     /* The estimate also runs while a node waits for a majority, and its data stands still. */
     f.cluster_time = contact_is_asking(r) ? store_cluster_time(r->store) : replica_cluster_time(r);
     for (const struct known_rival *k = r->rivals; k < r->rivals + MEMBERS_MAX; k++) {

@@ -10,7 +10,7 @@
  * nothing is proposed. A failed one is aborted after an election timeout, and this node remains
  * leader.
  *
- * A witness is known by a flag in its status message, which older versions ignore. Its election
+ * A witness is known by a flag in its status message. Its election
  * timeout is longer than any server's, and it grants votes early (replication/guard/election.c), so
  * a server whose log suffices is elected first. It stays electable, and as leader it hands over as
  * soon as a server is ready that is neither drained nor stopping.

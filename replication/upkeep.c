@@ -135,7 +135,6 @@ static void own_status(
         .term = replica_term(r),
         .leader = replica_leader(r),
         .has_majority = replica_may_serve(r),
-        .was_right = r->upkeep.has_served,
         .has_time_server = r->ops.has_time_server != NULL && r->ops.has_time_server(r->ops.data),
         .since = r->clock.since,
         .cluster_time = clock_estimate(&r->clock, now.monotonic),

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/log.h"
-#include "proto/level.h"
 
 #define BEING_ADDED " is no member yet: the cluster is adding it"
 
@@ -129,13 +128,18 @@ static int check_node(
     return 0;
 }
 
-/* Refuses a peer whose version cannot apply the entries of the cluster's feature level. */
+/* Refuses a peer whose version is too old for this one, or for the cluster's feature level. */
 static int check_level(
     const struct handshake_self *self, const struct peer_hello *h, char refusal[PEER_REFUSAL_MAX])
 {
-    unsigned highest = h->level == 0 ? LEVEL_FIRST : h->level;
-
-    if (highest >= self->level) {
+    if (h->level < HANDSHAKE_LEVEL_MIN) {
+        return refuse(
+            refusal,
+            "node %u runs a version before 0.9.0: install the version that node %u runs",
+            h->node,
+            self->node);
+    }
+    if (h->level >= self->level) {
         return 0;
     }
     return refuse(
@@ -144,7 +148,7 @@ static int check_level(
         "most: install the version that the other nodes run",
         self->level,
         h->node,
-        highest);
+        h->level);
 }
 
 static int refuse_other_dir(
@@ -201,6 +205,7 @@ int handshake_check(
         return refuse(
             refusal, "peer protocol %d is spoken here, not %u", PEER_PROTOCOL, hello->protocol);
     }
+    /* The fence comes before the level, so that it also stops a node of an older version. */
     r = check_cluster(self, hello, refusal);
     r = r == 0 ? check_node(self, known, hello, refusal) : r;
     r = r == 0 ? check_level(self, hello, refusal) : r;

@@ -42,6 +42,10 @@ struct handshake_known {
     uint64_t live_incarnation, live_boot_id; /* with this data directory and start */
 };
 
+/* The level in the Hello of 0.9.0, the oldest version that works in one cluster with this one. A
+ * Hello has the highest level of its program, whatever the level of its cluster. */
+enum { HANDSHAKE_LEVEL_MIN = 10 };
+
 enum handshake_outcome {
     HANDSHAKE_REFUSED = 1,   /* with a reason for the peer and for the log */
     HANDSHAKE_OTHER_DIR = 2, /* likewise; the log records another data directory for it */

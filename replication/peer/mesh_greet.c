@@ -267,8 +267,7 @@ void mesh_greeting(struct mesh *m, struct connection *c, const struct peer_messa
 void mesh_refused(
     struct mesh *m, struct link *l, const struct connection *c, const struct peer_refusal *refusal)
 {
-    const struct fence fence = own_fence(m);
-    const struct fence_verdict verdict = fence_read_refusal(&fence, refusal);
+    const struct fence_verdict verdict = fence_read_refusal(refusal);
 
     mesh_log_refusal(m, l, c, refusal->reason, true);
     l->is_refused = true;

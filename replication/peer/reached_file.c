@@ -180,15 +180,13 @@ void reached_file_read(const char *dir, struct reached_all *ret_reached)
     (void)close(fd);
 }
 
-/* Overwrites the older copy. Returns false if the file must be replaced instead: also for a change
- * of `owed`, because older versions read only the first copy. */
+/* Overwrites the older copy. Returns false if the file must be replaced instead. */
 static bool overwrite(int fd, const struct reached_all *reached)
 {
     char text[COPY_SIZE];
     struct copy newest;
 
-    if (!read_newest(fd, &newest) || newest.sequence == 0 ||
-        newest.reached.owed.committed != reached->owed.committed) {
+    if (!read_newest(fd, &newest) || newest.sequence == 0) {
         return false;
     }
 

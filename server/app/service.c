@@ -15,8 +15,7 @@
  * passes on their status. This indirect status settles who has the service address, and never
  * counts towards quorum. The order of answering ignores it: after such a cut the clients are often
  * on either side, and a second OFFER costs less than waiting. The leader cannot choose the holder
- * instead, because it may be a witness, which sees no link. A node of version 0.4 neither asks nor
- * passes on, so a newer node leaves the address to it.
+ * instead, because it may be a witness, which sees no link.
  */
 
 /* When to announce the address after taking it. Repeated because packets get lost, and because a

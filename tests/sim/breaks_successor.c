@@ -46,21 +46,6 @@ struct fence_verdict __wrap_fence_judge(const struct fence *self, const struct p
 
 struct fence_verdict __wrap_fence_judge(const struct fence *self, const struct peer_hello *hello)
 {
-    struct fence judge = *self;
-
-    judge.cluster_time.ms = is_broken(BREAK_BOOT_DECIDES) ? 0 : self->cluster_time.ms;
-
-    const struct fence_verdict v = __real_fence_judge(&judge, hello);
-    const struct lineage_recovery *last = lineage_last(self->lineage);
-
-    if (is_broken(BREAK_FENCE_IGNORED)) {
-        return (struct fence_verdict){ FENCE_GO_ON, FENCE_GO_ON };
-    }
-    if (is_broken(BREAK_LATER_CLOCK_WINS) && last != NULL && hello->recovered_at.ms != 0 &&
-        (v.self == FENCE_STAND_BACK || v.peer == FENCE_STAND_BACK)) {
-        return instant_before(last->window_until, hello->recovered_at)
-                   ? (struct fence_verdict){ .self = FENCE_REPLACED }
-                   : (struct fence_verdict){ .peer = FENCE_REPLACED };
-    }
-    return v;
+    return is_broken(BREAK_FENCE_IGNORED) ? (struct fence_verdict){ FENCE_GO_ON, FENCE_GO_ON }
+                                          : __real_fence_judge(self, hello);
 }

@@ -1,3 +1,4 @@
+#include "replication/replica_state.h"
 #include "replication/rivals.h"
 #include "sim/breaks.h"
 #include "sim/node_parts.h"
@@ -81,18 +82,45 @@ static void meet(
     }
 }
 
+/* Returns what @n says of itself. The planted bug puts the time since it began to serve in place of
+ * its cluster time, and magnifies it beyond any head start. */
+static struct fence fence_of_node(const struct node *n)
+{
+    struct fence f = replica_fence(n->replica);
+
+    if (is_broken(BREAK_BOOT_DECIDES)) {
+        f.cluster_time.ms = (int64_t)contact_serving_ms(n->replica) * FENCE_ESTABLISHED_MS;
+    }
+    return f;
+}
+
+/* Returns the verdict of @own on @hello, which is of @theirs. */
+static struct fence_verdict judge(
+    const struct fence *own, const struct fence *theirs, const struct peer_hello *hello)
+{
+    const struct fence_verdict v = fence_judge(own, hello);
+    const struct lineage_recovery *own_last = lineage_last(own->lineage);
+    const struct lineage_recovery *their_last = lineage_last(theirs->lineage);
+
+    if (is_broken(BREAK_LATER_CLOCK_WINS) && own_last != NULL && their_last != NULL &&
+        (v.self == FENCE_STAND_BACK || v.peer == FENCE_STAND_BACK)) {
+        return instant_before(own_last->window_until, their_last->window_until)
+                   ? (struct fence_verdict){ .self = FENCE_REPLACED }
+                   : (struct fence_verdict){ .peer = FENCE_REPLACED };
+    }
+    return v;
+}
+
 /* Node @to checks the Hello of @from. Returns whether it goes on with the handshake. */
 static bool greet(struct node *from, struct node *to)
 {
-    const struct fence theirs = replica_fence(from->replica);
-    const struct fence own = replica_fence(to->replica);
-    const struct lineage_recovery *last = lineage_last(theirs.lineage);
+    const struct fence theirs = fence_of_node(from);
+    const struct fence own = fence_of_node(to);
     struct peer_hello hello = {
         .cluster_id = theirs.cluster_id,
         .node = from->number,
         .incarnation = from->dir.incarnation,
         .former_incarnation = from->dir.former,
-        .recovered_at.ms = last == NULL ? 0 : last->window_until.ms, /* for a planted bug */
     };
 
     if (from->order != FENCE_GO_ON || to->order != FENCE_GO_ON) {
@@ -100,7 +128,7 @@ static bool greet(struct node *from, struct node *to)
     }
     fence_fill_hello(&theirs, &hello);
 
-    const struct fence_verdict verdict = fence_judge(&own, &hello);
+    const struct fence_verdict verdict = judge(&own, &theirs, &hello);
 
     if (fence_separates(verdict)) {
         meet(to, from, verdict.self, verdict.peer);

@@ -1,6 +1,6 @@
-"""Rolling upgrades and `without-quorum`: two nodes answer every client, and three of 0.4 behave as before until it is set.
+"""Rolling upgrades of clusters at an old feature level: two nodes answer every client, as three do.
 
-The older nodes run the program of LEASEHOLD_OLDER at feature level 5 to 8. With -s the tests print the longest wait.
+The older nodes run the program of LEASEHOLD_OLDER at feature level 6 to 8. With -s the tests print the longest wait.
 """
 import json
 import re
@@ -185,69 +185,6 @@ def test_a_cluster_from_the_set_up_of_0_7_is_upgraded_under_load(nodes, tmp_path
         keys = [{"subnet-id": 0, "identifier-type": "hw-address", "identifier": host["hw-address"]} for host in hosts]
         assert [kea_result(first, 6, "reservation-del", key) for key in keys] == [0, 0, 1]
         no_crash(lab)
-
-
-def leave_alone(lab):
-    lab.kill(lab.nodes[2], lab.nodes[3])
-    lab.nodes[1].wait_until(lambda status: status.get("majority") is False)
-
-
-def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp_path):
-    with offline_ca_lab() as lab:
-        last = lab.nodes[1]
-        for node in lab.nodes.values():
-            node.program, node.environment["OLDER_LEVEL"] = OLDER, "5"
-        lab.start(RENEW)
-        namespace = lab.add_client("desk", "02:00:00:00:dd:41")
-        known, new = RawClient(lab, namespace), RawClient(lab, namespace)
-        address = known.obtain().yiaddr
-        for node in lab.nodes.values():
-            restart(lab, node, LEASEHOLD)
-        last.wait_until(lambda status: status.get("feature_level_possible", 0) >= 6)
-        (tmp_path / "serve.yaml").write_text(SERVE)
-        for how in ("--dry-run", "--yes"):
-            told = refusal(last, "settings", "apply", str(tmp_path / "serve.yaml"), how)
-            assert "leasehold upgrade finish`; or leave out: without-quorum, spare" in told
-        (tmp_path / "dnsmasq.conf").write_text("dhcp-range=192.168.77.100,192.168.77.200,255.255.255.0\n")
-        assert "without-quorum" not in last.ctl("import", "dnsmasq", str(tmp_path / "dnsmasq.conf"))
-        last.ctl("upgrade", "finish")
-        imported = last.ctl("import", "dnsmasq", str(tmp_path / "dnsmasq.conf"))
-        assert "without-quorum: serve\nspare: 5\n" in imported and "headroom" not in imported
-        assert wait_for(lambda: "set without-quorum: serve" in last.ctl("status", check=False))
-        assert known.obtain().yiaddr == address
-
-        leave_alone(lab)
-        assert last.sql("select address from leases") == [(address,)] and last.sql("select free from pools") == [(100,)]
-        assert known.rebind().yiaddr == address
-        assert new.obtain(3) is None and known.reboot(seconds=3) is None
-        assert known.rebind().yiaddr == address, "it was not too busy to answer"
-
-        for number in (2, 3):
-            lab.nodes[number].start()
-        assert all(wait_for(node.is_ready) for node in lab.nodes.values())
-        apply_settings(lab, SERVE)
-        assert all(node.has_spares() for node in lab.nodes.values()) and known.obtain().yiaddr == address
-        assert "set without-quorum: serve" not in last.ctl("status")
-        assert wait_for(lambda: metric(last, "holds_wait_for") == [])
-        lab.nodes[3].kill()
-        assert wait_for(lambda: metric(last, "holds_wait_for") == ['{node="3"} 1'])
-        leave_alone(lab)
-        assert known.reboot().yiaddr == address != RawClient(lab, namespace).obtain().yiaddr
-        no_crash(lab, killed=(2, 3))
-
-
-def test_tsig_keys_wait_for_a_level_at_which_every_leader_signs_with_them(tmp_path):
-    (tmp_path / "dns.keys").write_text("key updater { algorithm hmac-sha256; secret YQ==; };")
-    add = ("names", "key", "add", str(tmp_path / "dns.keys"))
-    with offline_ca_lab(nodes=1) as lab:
-        node = lab.nodes[1]
-        node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
-        lab.start(RENEW)
-        restart(lab, node, LEASEHOLD)
-        node.wait_until(lambda status: status.get("feature_level_possible", 0) >= 7)
-        assert "needs feature level 7, and the cluster is at 6" in refusal(node, *add)
-        node.ctl("upgrade", "finish")
-        node.ctl(*add)
 
 
 def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():

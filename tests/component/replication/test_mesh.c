@@ -319,7 +319,8 @@ static struct peer_message hello_of_node_1(void)
                   .node = 1,
                   .incarnation = 10,
                   .boot_id = 1,
-                  .to_node = 2 },
+                  .to_node = 2,
+                  .level = LEVEL_HIGHEST },
     };
 }
 

@@ -282,7 +282,8 @@ static struct bytes hello_of_node_1(uint8_t out[512])
                   .node = 1,
                   .incarnation = 10,
                   .boot_id = 9,
-                  .to_node = 2 },
+                  .to_node = 2,
+                  .level = LEVEL_HIGHEST },
     };
     size_t n = peer_encoded_size(&m);
 

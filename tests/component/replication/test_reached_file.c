@@ -85,22 +85,16 @@ TEST(torn_writes_leave_the_last_whole_one)
     assert_int_equal(stored_index(), 5);
 }
 
-TEST(the_file_of_an_older_version_is_read_and_that_version_finds_what_is_owed)
+TEST(the_file_of_an_older_version_is_read_and_replaced)
 {
-    struct reached_all all = at(1), found;
+    struct reached_all all = at(1);
     char text[BLOCK + 1] = "";
 
     assert_true(dir_replace(dir, "reached", text, reached_format(&all, text)));
     assert_int_equal(stored_index(), 1);
-    for (all.owed.committed = 0; all.owed.committed < 3; all.owed.committed++) {
-        (void)put(all);
-
-        const int fd = open(file_in(dir, "reached"), O_RDONLY);
-
-        assert_int_equal(read(fd, text, BLOCK), BLOCK);
-        assert_int_equal(close(fd), 0);
-        assert_true(reached_parse(text, &found) && reached_all_equal(&all, &found));
-    }
+    all = at(2);
+    (void)put(all);
+    assert_int_equal(stored_index(), 2);
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -110,7 +104,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         CASE(the_file_is_overwritten_in_place),
         CASE(torn_writes_leave_the_last_whole_one),
-        CASE(the_file_of_an_older_version_is_read_and_that_version_finds_what_is_owed),
+        CASE(the_file_of_an_older_version_is_read_and_replaced),
     };
 
     return cmocka_run_group_tests_name("reached_file", tests, NULL, NULL);

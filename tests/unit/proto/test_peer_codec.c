@@ -151,7 +151,6 @@ TEST(every_field_of_a_status_arrives)
                    .term = 3,
                    .leader = 2,
                    .has_majority = true,
-                   .was_right = true,
                    .disk_hangs = true,
                    .write_ms = 7,
                    .cluster_time = { 1 },
@@ -172,7 +171,7 @@ TEST(every_field_of_a_status_arrives)
     assert_int_equal(out.status.applied_index, UINT64_MAX);
     assert_int_equal(out.status.term, 3);
     assert_int_equal(out.status.leader, 2);
-    assert_true(out.status.has_majority && out.status.was_right && out.status.disk_hangs);
+    assert_true(out.status.has_majority && out.status.disk_hangs);
     assert_int_equal(out.status.write_ms, 7);
     assert_int_equal(out.status.cluster_time.ms, 1);
     assert_int_equal(out.status.digest_high, 7);

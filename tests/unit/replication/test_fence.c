@@ -28,26 +28,25 @@ static const struct fence fenced = {
     .node = 4, .n_replaced = 1, .replaced = { { OLD, 0 } }, .state = FENCE_WAITING
 };
 
-static struct fence in_state(struct fence f, enum fence_state state, uint64_t serving_ms)
+static struct fence in_state(struct fence f, enum fence_state state)
 {
     f.state = state;
-    f.serving_ms = serving_ms;
     return f;
 }
 
 static struct fence serving(struct fence f)
 {
-    return in_state(f, FENCE_SERVING, 1000);
+    return in_state(f, FENCE_SERVING);
 }
 
 static struct fence established(struct fence f)
 {
-    return in_state(f, FENCE_ESTABLISHED, HOUR_MS);
+    return in_state(f, FENCE_ESTABLISHED);
 }
 
 static struct fence standing_back(struct fence f)
 {
-    return in_state(f, FENCE_STANDS_BACK, 0);
+    return in_state(f, FENCE_STANDS_BACK);
 }
 
 static struct fence with_voters(struct fence f, unsigned n)
@@ -62,7 +61,7 @@ static struct fence without(struct fence f, uint32_t unheard)
     return f;
 }
 
-/* Gives @f a cluster time. One without is of version 0.8. */
+/* Gives @f a cluster time. */
 static struct fence after(int64_t minutes, struct fence f)
 {
     f.cluster_time.ms = HOUR_MS + minutes * 60000;
@@ -91,8 +90,8 @@ static void expect_of(
     assert_int_equal(v.self, own);
     assert_int_equal(v.peer, other);
     fence_fill_refusal(self, v, &refusal);
-    assert_int_equal(fence_read_refusal(peer, &refusal).self, other);
-    assert_int_equal(fence_read_refusal(peer, &refusal).peer, own);
+    assert_int_equal(fence_read_refusal(&refusal).self, other);
+    assert_int_equal(fence_read_refusal(&refusal).peer, own);
 }
 
 static void expect(struct fence a, enum fence_order for_a, struct fence b, enum fence_order for_b)
@@ -136,18 +135,13 @@ TEST(an_old_node_without_its_database_is_known_by_its_directory)
 
 TEST(of_two_recoveries_of_one_cluster_the_one_that_returns_stands_back)
 {
-    expect(serving(successor), FENCE_GO_ON, rival, FENCE_STAND_BACK);
-    expect(successor, FENCE_STAND_BACK, serving(rival), FENCE_GO_ON);
     expect(established(successor), FENCE_GO_ON, with_voters(rival, 2), FENCE_STAND_BACK);
     expect(established(successor), FENCE_GO_ON, serving(rival), FENCE_STAND_BACK);
-    expect(in_state(successor, FENCE_SERVING, 9000), FENCE_GO_ON, serving(rival), FENCE_STAND_BACK);
 }
 
-TEST(of_two_that_start_together_the_smaller_stands_back_or_both)
+TEST(of_two_that_start_together_the_smaller_stands_back)
 {
     expect(serving(successor), FENCE_STAND_BACK, with_voters(rival, 2), FENCE_GO_ON);
-    expect(successor, FENCE_STAND_BACK, rival, FENCE_STAND_BACK);
-    expect(serving(successor), FENCE_STAND_BACK, serving(rival), FENCE_STAND_BACK);
 }
 
 TEST(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival)
@@ -158,22 +152,20 @@ TEST(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival)
     second.replaced[second.n_replaced++] = (struct peer_replaced){ NEW, 1 };
     expect(second, FENCE_GO_ON, successor, FENCE_REPLACED);
     expect(second, FENCE_GO_ON, old, FENCE_REPLACED);
-    expect(second, FENCE_STAND_BACK, serving(rival), FENCE_GO_ON);
+    expect(second, FENCE_STAND_BACK, established(rival), FENCE_GO_ON);
 }
 
 TEST(an_old_cluster_that_went_on_without_the_survivor_keeps_its_data)
 {
     expect(successor, FENCE_STAND_BACK, serving(old), FENCE_GO_ON);
-    expect(successor, FENCE_STAND_BACK, without(old, 1), FENCE_STAND_BACK);
+    expect(successor, FENCE_GO_ON, without(old, 1), FENCE_STAND_BACK);
     expect(established(successor), FENCE_GO_ON, without(serving(old), 1), FENCE_STAND_BACK);
     expect(successor, FENCE_GO_ON, without(old, 3), FENCE_REPLACED);
-    /* It has served throughout, against the word of the operator. */
-    expect(established(successor), FENCE_GO_ON, established(old), FENCE_REPLACED);
 }
 
 TEST(after_a_power_cut_the_present_data_prevails_whoever_boots_first)
 {
-    const struct fence stale = in_state(without(old, 1), FENCE_SERVING, 240000);
+    const struct fence stale = serving(without(old, 1));
 
     expect(after(300, successor), FENCE_GO_ON, after(4, stale), FENCE_STAND_BACK);
     expect(after(1, successor), FENCE_GO_ON, after(4, stale), FENCE_STAND_BACK);
@@ -196,13 +188,6 @@ TEST(a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery)
     expect(after(9, established(successor)), FENCE_STAND_BACK, after(9, serving(old)), FENCE_GO_ON);
     expect(after(9, successor), FENCE_STAND_BACK, after(9, serving(old)), FENCE_GO_ON);
     expect(after(9, established(successor)), FENCE_GO_ON, after(0, old), FENCE_REPLACED);
-}
-
-TEST(a_peer_without_a_cluster_time_is_judged_as_it_judges)
-{
-    expect(after(300, successor), FENCE_STAND_BACK, serving(without(old, 1)), FENCE_GO_ON);
-    expect(after(9, established(successor)), FENCE_GO_ON, established(old), FENCE_REPLACED);
-    expect(after(300, successor), FENCE_STAND_BACK, rival, FENCE_STAND_BACK);
 }
 
 TEST(a_removed_node_fences_nobody)
@@ -238,34 +223,6 @@ TEST(a_node_stands_back_until_an_operator_dismisses_it)
     expect(established(successor), FENCE_GO_ON, decided, FENCE_STAND_BACK);
 }
 
-/* Returns the verdict of @self on a rival with version 0.4 that has @n_connected nodes. */
-static struct fence_verdict judge_older(struct fence self, unsigned n_connected)
-{
-    const struct peer_hello hello = { .cluster_id = RIVAL,
-                                      .node = 3,
-                                      .n_addresses = n_connected,
-                                      .n_replaced = 1,
-                                      .replaced = rival.replaced,
-                                      .recovered_at = { INT64_MAX } };
-
-    return fence_judge(&self, &hello);
-}
-
-TEST(version_0_4_gets_no_clock_to_compare_and_is_fenced_only_if_it_is_clearly_the_lesser)
-{
-    const struct peer_refusal refusal = { .is_replaced = true };
-    const struct fence live = serving(old);
-
-    assert_int_equal(hello_of(&successor).recovered_at.ms, 0);
-    assert_int_equal(judge_older(established(successor), 1).peer, FENCE_REPLACED);
-    assert_int_equal(judge_older(with_voters(successor, 2), 1).peer, FENCE_REPLACED);
-    assert_int_equal(judge_older(serving(successor), 1).self, FENCE_STAND_BACK);
-    assert_int_equal(judge_older(established(successor), 2).self, FENCE_STAND_BACK);
-    assert_int_equal(judge_older(established(successor), 2).peer, FENCE_GO_ON);
-    assert_int_equal(fence_read_refusal(&old, &refusal).self, FENCE_REPLACED);
-    assert_int_equal(fence_read_refusal(&live, &refusal).self, FENCE_GO_ON);
-}
-
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -274,16 +231,14 @@ int main(void)
         CASE(a_fenced_node_passes_the_fence_on_but_stops_no_cluster_that_has_served),
         CASE(an_old_node_without_its_database_is_known_by_its_directory),
         CASE(of_two_recoveries_of_one_cluster_the_one_that_returns_stands_back),
-        CASE(of_two_that_start_together_the_smaller_stands_back_or_both),
+        CASE(of_two_that_start_together_the_smaller_stands_back),
         CASE(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival),
         CASE(an_old_cluster_that_went_on_without_the_survivor_keeps_its_data),
         CASE(after_a_power_cut_the_present_data_prevails_whoever_boots_first),
         CASE(of_two_survivors_that_start_together_one_goes_on),
         CASE(a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery),
-        CASE(a_peer_without_a_cluster_time_is_judged_as_it_judges),
         CASE(a_removed_node_fences_nobody),
         CASE(a_node_stands_back_until_an_operator_dismisses_it),
-        CASE(version_0_4_gets_no_clock_to_compare_and_is_fenced_only_if_it_is_clearly_the_lesser),
 #undef CASE
     };
 

@@ -15,7 +15,7 @@ static int fresh(void **state)
         .cluster = bytes_of_text("office"),
         .cluster_id = 77,
         .node = 1,
-        .level = 2,
+        .level = HANDSHAKE_LEVEL_MIN,
     };
     known = (struct handshake_known){ .is_member = true, .incarnation = 22 };
     hello = (struct peer_hello){
@@ -26,7 +26,7 @@ static int fresh(void **state)
         .incarnation = 22,
         .boot_id = 5,
         .to_node = 1,
-        .level = 2,
+        .level = HANDSHAKE_LEVEL_MIN,
     };
     return 0;
 }
@@ -77,11 +77,25 @@ TEST(another_cluster_of_the_same_name_is_refused)
 
 TEST(a_node_that_cannot_apply_the_level_in_force_is_refused_and_told_what_to_install)
 {
-    hello.level = 3;
+    self.level = 11;
+    hello.level = 12;
     assert_accepted();
-    hello.level = 1;
+    hello.level = 10;
     assert_refused(
-        "at feature level 2, and node 2 runs a version that can apply 1 at most: install");
+        "at feature level 11, and node 2 runs a version that can apply 10 at most: install");
+}
+
+TEST(a_version_before_0_9_is_refused_at_any_level_but_is_fenced_first)
+{
+    char refusal[PEER_REFUSAL_MAX] = "";
+
+    self.level = 2;
+    assert_accepted();
+    hello.level = 9;
+    assert_refused("node 2 runs a version before 0.9.0: install the version that node 1 runs");
+    self.fence = (struct fence){ .cluster_id = 78, .n_replaced = 1, .replaced = { { 77, 1 } } };
+    self.cluster_id = 78;
+    assert_int_equal(handshake_check(&self, &known, &hello, refusal), HANDSHAKE_FENCED);
 }
 
 TEST(a_node_with_the_certificate_of_another_is_refused)
@@ -230,6 +244,7 @@ int main(void)
         CASE(another_cluster_name_is_refused),
         CASE(another_cluster_of_the_same_name_is_refused),
         CASE(a_node_that_cannot_apply_the_level_in_force_is_refused_and_told_what_to_install),
+        CASE(a_version_before_0_9_is_refused_at_any_level_but_is_fenced_first),
         CASE(a_node_with_the_certificate_of_another_is_refused),
         CASE(a_removed_node_is_told_to_end_and_one_that_is_yet_to_go_is_not),
         CASE(a_node_that_has_read_on_in_the_log_is_let_in_as_a_member_that_is_not_known_yet),

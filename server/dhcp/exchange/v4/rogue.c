@@ -18,7 +18,6 @@ enum {
     NOTE_AGAIN_MS = 1000,
     FORMER_MS = 10 * 60000, /* how long a member's former identifier is remembered */
     SELECTION_MS = 60000,   /* longest time from a client's DISCOVER to its REQUEST */
-    PROBE_LEVEL = 4,        /* feature level from which nodes recognise the probe */
     PROBE_XID = 0x4c485253,
 };
 
@@ -214,14 +213,6 @@ void exchange4_note_choice(struct exchanges *x, const struct exchange4 *e)
 
 /* ---- Probing and reporting */
 
-/* Older members would take the probe for a real client, and report the nodes that miss it. */
-static bool may_probe(const struct exchanges *x)
-{
-    uint32_t node = 0;
-
-    return store_lowest_level(x->store, &node) >= PROBE_LEVEL;
-}
-
 void exchange4_send_probe(
     struct exchanges *x, const struct arrival *on, const uint8_t *chaddr, uint32_t xid)
 {
@@ -249,7 +240,7 @@ static void probe_link(struct exchanges *x, const struct arrival *arrival, struc
             g->probed_at = now;
         }
     }
-    if (may_probe(x) && log_limit_pass(&x->rogue_probe_limit, now.ms, &suppressed)) {
+    if (log_limit_pass(&x->rogue_probe_limit, now.ms, &suppressed)) {
         exchange4_send_probe(x, arrival, mac, PROBE_XID);
     }
 }

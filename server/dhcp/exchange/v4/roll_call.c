@@ -7,7 +7,7 @@
  * The roll call before a recovery (server/dhcp/exchange/roll_call.h).
  *
  * The node calls an unreachable member by three broadcasts on each link. A member may not answer if
- * it has a version before 0.7, or is on another segment, as one that serves only DHCPv6 relays may
+ * it is on another segment, as one that serves only DHCPv6 relays may
  * be. A witness has no links, and so hears nobody. A member also counts as heard for 30 seconds
  * after a DHCPv4 client has selected an offer that the member made while it was unreachable.
  */

@@ -2,8 +2,6 @@
 #include <sys/random.h>
 
 #include "base/pasted.h"
-#include "proto/level.h"
-#include "server/manage/admin/common/feature_level.h"
 #include "server/manage/admin/common/secret_call.h"
 #include "server/services/json/member.h"
 #include "server/services/pki/password.h"
@@ -12,17 +10,6 @@
 /* /v1/snapshot/passphrase. The cluster keeps only the key that is derived from it, so that every
  * node can seal its backups unattended. Blanks around the passphrase do not count, because nobody
  * sees them or writes them down. */
-
-/* An older node would store the key, and go on making backups without secrets. */
-static bool prepare_set(struct call *call, const struct admin_sources *sources)
-{
-    if (!store_has(sources->store, FEATURE_SEALED_BACKUPS)) {
-        call->result.outcome = OUTCOME_UNSUPPORTED;
-        feature_level_explain(call, sources, LEVEL_OF_SEALED_BACKUPS);
-        return false;
-    }
-    return true;
-}
 
 /* An empty @key removes the stored one. */
 static struct call *new_change(struct bytes key)
@@ -42,7 +29,6 @@ static struct call *new_change(struct bytes key)
 
 void api_set_backup_passphrase(const struct http_request *request, struct http_answer *answer)
 {
-    static const struct call_task task = { prepare_set, NULL };
     const char *passphrase = member_text(request->object, "passphrase");
     const char *why = password_check_passphrase(passphrase);
     struct backup_key key;
@@ -57,9 +43,6 @@ void api_set_backup_passphrase(const struct http_request *request, struct http_a
         call = new_change(bytes_of(&key, sizeof key));
     }
     explicit_bzero(&key, sizeof key);
-    if (call != NULL) {
-        call->task = &task;
-    }
     handler_answer_change(request, answer, call);
 }
 

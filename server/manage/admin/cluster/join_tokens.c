@@ -14,8 +14,6 @@
 
 enum { LIFETIME_MS = 60 * 60 * 1000, LIFETIME_MAX_MS = 7 * 24 * LIFETIME_MS };
 
-enum { STANDBY_LEVEL = 7 }; /* an older node would add a standby as a voter */
-
 static json_t *node_or_null(uint32_t node)
 {
     return node == 0 ? json_null() : json_integer(node);
@@ -201,20 +199,12 @@ static bool was_witness(const struct joining *j, uint32_t node)
 }
 
 /* A node that replaces another takes its role, unless the request names one. */
-static bool choose_role(struct call *call, const struct joining *j, struct join_record *r)
+static void choose_role(const struct joining *j, struct join_record *r)
 {
     if (r->replaces != 0 && !r->is_witness && !r->is_standby) {
-        r->is_standby = store_role(j->store, r->replaces) == STORE_STANDBY &&
-                        store_level(j->store) >= STANDBY_LEVEL;
+        r->is_standby = store_role(j->store, r->replaces) == STORE_STANDBY;
         r->is_witness = !r->is_standby && was_witness(j, r->replaces);
     }
-    return !r->is_standby || store_level(j->store) >= STANDBY_LEVEL ||
-           change_refuse(
-               call,
-               OUTCOME_CONFLICT,
-               "a standby joins by a token from feature level %d on; next step: `leasehold upgrade "
-               "finish`",
-               STANDBY_LEVEL);
 }
 
 static bool prepare_add(struct call *call, const struct admin_sources *sources)
@@ -232,10 +222,10 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
             "this cluster takes no join tokens, because its node.yaml lacks `tls: auto`; next "
             "step: `leasehold init --join`, or see \"Adopt joining by token\" in OFFLINE-CA.md");
     }
-    if (!check_cluster(call, sources, r->replaces) || !choose_role(call, j, r) ||
-        !make_room(call, j)) {
+    if (!check_cluster(call, sources, r->replaces) || !make_room(call, j)) {
         return false;
     }
+    choose_role(j, r);
     add_contact(&input->token, j, j->own);
     for (const struct roster_key *k = j->roster.at; k < j->roster.at + j->roster.n; k++) {
         if (k->node != j->own.node) {

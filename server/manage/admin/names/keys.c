@@ -2,9 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/level.h"
 #include "proto/option/text.h"
-#include "server/manage/admin/common/feature_level.h"
 #include "server/manage/admin/common/secret_call.h"
 #include "server/services/dns/update/stored_keys.h"
 #include "storage/settings/names.h"
@@ -70,7 +68,6 @@ void api_list_dns_keys(const struct http_request *request, struct http_answer *a
 
 /* --- adding --- */
 
-/* An older node would store the keys, but not sign with them when it leads. */
 static bool prepare_add(struct call *call, const struct admin_sources *sources)
 {
     const struct change_secrets_command *c = &call->command.change_secrets;
@@ -79,11 +76,6 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
 
     for (unsigned i = 0; i < c->n_items; i++) {
         n += store_secret(s, SECRET_KIND_TSIG, node_text(c->items[i].name)) == NULL;
-    }
-    if (!store_has(s, FEATURE_TSIG_KEYS)) {
-        call->result.outcome = OUTCOME_UNSUPPORTED;
-        feature_level_explain(call, sources, LEVEL_OF_TSIG_KEYS);
-        return false;
     }
     if (n > TSIG_KEYS_MAX) {
         call->result.outcome = OUTCOME_LIMITED;

@@ -145,7 +145,7 @@ static enum seen collect_paths(
             on_link = evidence_seen(e, c->paths[i], (uint32_t)t->node);
         }
     }
-    /* On a split link each node hears its half. Nodes before 0.7.0 report only in this way. */
+    /* On a split link each node hears its half. */
     if (n->is_unreachable && !seen_is_fault(on_link)) {
         on_link = SEEN_MISSED;
     }
