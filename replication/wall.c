@@ -232,15 +232,3 @@ bool wall_is_step_due(const struct replica *r)
     (void)measure_offset(r, &ahead_ms);
     return store_has(r->store, FEATURE_STEADY_TIME) && ahead_ms >= LOGGED_STEP_MS;
 }
-
-int64_t replica_time_behind(const struct replica *r)
-{
-    int64_t ahead_ms = 0;
-
-    /* A node that lacks the latest entries knows neither cluster time nor the feature level. */
-    if (!replica_has_majority(r) || !replica_is_caught_up(r) ||
-        store_has(r->store, FEATURE_STEADY_TIME) || measure_offset(r, &ahead_ms) == 0) {
-        return 0;
-    }
-    return ahead_ms > DIFFERS_MS * 2 ? ahead_ms : 0;
-}

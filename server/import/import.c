@@ -29,9 +29,8 @@
  *   needs `--partial` if a client has one. If a user shares more than half of a range, the range
  *   stays, because its DHCP clients would go without addresses.
  * - Dynamic BOOTP keeps its pools.
- * - The settings get `without-quorum: serve` unless the cluster's feature level is below 6. They
- *   keep `pair-serves-alone` if the cluster has it, and on a pair without it they get `headroom:
- *   16h`.
+ * - The settings get `without-quorum: serve`. They keep `pair-serves-alone` if the cluster has it,
+ *   and on a pair without it they get `headroom: 16h`.
  *
  * In DHCPv6, the import converts subnets, pools, prefix pools (from Kea with an excluded /64),
  * lifetimes, timers, `rapid-commit`, `preference`, options with definitions and vendor spaces, and
@@ -212,18 +211,6 @@ static void note_server_identifiers(struct plan *p)
     }
 }
 
-static void note_level(struct plan *p, const struct import_options *options)
-{
-    if (options->without_global_hosts && p->global_hosts != NULL) {
-        plan_note(
-            p,
-            PLAN_CHANGED,
-            0,
-            "hosts that hold in every network are global reservations: the cluster's feature level "
-            "is too low for them; apply the settings after leasehold upgrade finish");
-    }
-}
-
 static void finalize_ipv4(struct plan *p, const struct import_options *options)
 {
     plan_finalize_reservations(p);
@@ -292,7 +279,6 @@ int import_configuration(
     p->pair_serves_alone = options->pair_serves_alone;
     note_many(p);
     r = plan_is_exhausted(p) ? ERR_NOMEM : plan_validate(p);
-    note_level(p, options);
     note_server_identifiers(p);
     plan_note_dns_steps(p, options->keys_file);
     return r;

@@ -28,8 +28,6 @@ struct import_options {
     struct import_extra_file
         extra_files[IMPORT_EXTRA_FILES_MAX]; /* further files, if the format takes several */
     const char *why_no_names;                /* why DNS names are not imported; NULL: they are */
-    bool without_kea_ids;                    /* the cluster's feature level is too low for them */
-    bool without_global_hosts;               /* likewise */
     bool serves_alone;                       /* write `without-quorum: serve` */
     bool pair_serves_alone;                  /* write that key too */
     bool may_be_pair;                        /* see settings_write_quorum_keys() */

@@ -333,7 +333,7 @@ bool reservation_fits_level(
     if (r->n_other_macs > 0 && level < LEVEL_OF_ADDED_MACS) {
         *ret_verdict = (struct reservation_verdict){
             .fault = RESERVATION_UNSOUND,
-            .text = "several MAC addresses: expected in the settings alone",
+            .text = "several MAC addresses: run leasehold upgrade finish first",
         };
     }
     return ret_verdict->fault == RESERVATION_FITS;

@@ -4,7 +4,7 @@ import json
 
 import https
 import pytest
-from commands import ctl, do
+from commands import ctl, do, refusal
 from conftest import ask_for_text, offline_ca_lab, usual_lab
 from rawclient import RawClient
 from versions import OLDER
@@ -261,48 +261,16 @@ def test_make_static_keeps_what_the_client_has(lab, node):
     do(node, "reservation", "remove", guest)
 
 
-@pytest.mark.parametrize("level", [4, 7])
-def test_every_path_works_before_an_upgrade_is_finished(level, tmp_path):
+def test_a_change_that_the_feature_level_lacks_is_refused_whole(tmp_path):
     with offline_ca_lab(1) as lab:
         node = lab.nodes[1]
-        node.program, node.environment["OLDER_LEVEL"] = OLDER, str(level)
+        node.program, node.environment["OLDER_LEVEL"] = OLDER, "7"
         lab.start("networks:\n- {name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.8-192.168.77.9}]}]}\n")
-        lab.cable = lab.add_client("a", None)
-        listed = [{"address": f"192.168.77.{n}", "hw-address": f"02:00:00:00:00:{n}"} for n in (11, 12, 13)]
-        assert ask(node, "POST", "/v1/reservations:import", {"reservations": listed})[1]["imported"] == 3
-        leased = {"addresses": [obtain(lab, last).yiaddr for last in (21, 22)]}
-        assert ask(node, "POST", "/v1/leases:make-static", leased)[0] == (200 if level == 7 else 409)
-        query = "select address, hw_address, comment from reservations order by 1"
-        before = rows(node, query)
         do(node, "snapshot", "save", str(tmp_path / "backup"))
-
-        swapped = "ip,mac\n192.168.77.12,02:00:00:00:00:11\n192.168.77.11,02:00:00:00:00:12\n"
-        status, refusal = ask(node, "POST", "/v1/reservations:import?update=yes", swapped, {"Content-Type": "text/csv"})
-        assert status == 409 and "needs feature level 8" in refusal["detail"]
-        do(node, "reservation", "remove", "192.168.77.13")
-        for address, to in (11, 13), (12, 11), (13, 12):
-            do(node, "reservation", "set", f"192.168.77.{address}", "--address", f"192.168.77.{to}")
-        assert rows(node, query) != before
-        do(node, "snapshot", "revert", str(tmp_path / "backup"), "--yes")
-        assert rows(node, query) == before
-
-
-def test_second_cards_go_into_the_settings_before_an_upgrade_is_finished(tmp_path):
-    with offline_ca_lab(1) as lab:
-        node = lab.nodes[1]
-        node.program, node.environment["OLDER_LEVEL"] = OLDER, "9"
-        lab.start("networks:\n- {name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.8-192.168.77.9}]}]}\n")
-        assert ask(node, "PUT", "/v1/settings", source(node) + "# not kept in a file\n", {"If-Match": '"1"'})[0] == 200
-        table = tmp_path / "hosts.csv"
-        for text in ("ip,mac\n192.168.77.11,02:00:00:00:00:11\n192.168.77.12,02:00:00:00:00:12\n",
-                     "ip,mac,MAC 2\n192.168.77.11,02:00:00:00:00:11,02:00:00:00:01:11\n",
-                     "ip,mac\n192.168.77.12,02:00:00:00:00:12 / 02:00:00:00:01:12\n"):
-            table.write_text(text)
-            do(node, "reservation", "import", str(table), "--update")
+        do(node, "reservation", "add", "--address", "192.168.77.11", "--hw-address", "02:00:00:00:00:11")
+        before = rows(node, "select * from reservations")
+        assert "needs feature level 8" in refusal(node, "reservation", "set", "192.168.77.11", "--address", "192.168.77.12")
+        assert "upgrade finish" in refusal(node, "snapshot", "revert", str(tmp_path / "backup"), "--yes")
         both = {"address": "192.168.77.14", "hw-address": ["02:00:00:00:00:14", "02:00:00:00:01:14"]}
-        assert ask(node, "POST", "/v1/reservations", both)[0] == 200
-        assert rows(node, "select origin from reservations") == [["file"]] * 6
-
-        for key, said in (("conflict-detection: yes", "conflict-detection and service-address at the top"),
-                          ("delay-threshold: [{node: 1, value: 3s}]", "delay-threshold at the top")):
-            assert ask(node, "PUT", "/v1/settings", f"{key}\n{source(node)}")[1]["detail"].endswith(f"; or leave out: {said}")
+        assert "upgrade finish" in ask(node, "POST", "/v1/reservations", both)[1]["detail"]
+        assert rows(node, "select * from reservations") == before

@@ -3,7 +3,6 @@
 No client notices. What is new waits until every node can apply it and an operator says so; until then a node can go
 back, and from then on an older program is refused, with what to do, wherever it comes from.
 """
-import json
 import os
 import subprocess
 
@@ -58,26 +57,6 @@ def test_settings_with_something_new_are_refused_with_what_to_do(lab):
         assert "needs feature level 2, and the cluster is at 1; all nodes must run a version that can apply it" in told
         assert "or leave out: on-move" in told
     assert "on-move" not in lab.nodes[2].ctl("settings", "show")
-
-
-def test_an_import_leaves_out_the_names_that_the_cluster_cannot_take(lab):
-    old, new = os.path.join(lab.folder, "dnsmasq.conf"), os.path.join(lab.folder, "imported.yaml")
-    with open(old, "w") as f:
-        f.write("dhcp-range=192.168.77.100,192.168.77.200,255.255.255.0\ndomain=office.example\n")
-    told = json.loads(lab.nodes[1].ctl("import", "dnsmasq", old, "--json", "--output", new))
-    assert any("upgrade finish" in note["text"] for note in told["notes"]) and "zone" not in told["settings"]
-    lab.nodes[1].ctl("settings", "apply", new, "--dry-run")
-    assert "zone: office.example" in lab.nodes[1].ctl("import", "dnsmasq", old, "--names", "yes")
-
-
-def test_an_import_leaves_out_the_ids_of_kea_that_the_cluster_cannot_take(lab):
-    old, new = os.path.join(lab.folder, "kea.json"), os.path.join(lab.folder, "of-kea.yaml")
-    with open(old, "w") as f:
-        json.dump({"Dhcp4": {"subnet4": [{"id": 7, "subnet": "192.168.77.0/24"}, {"id": 9, "subnet": "10.9.0.0/24"}]}}, f)
-    told = json.loads(lab.nodes[1].ctl("import", "kea", old, "--json", "--output", new))
-    [note] = [note["text"] for note in told["notes"] if "kea-id" in note["text"]]
-    assert "import again after leasehold upgrade finish" in note and "kea-id" not in told["settings"]
-    lab.nodes[1].ctl("settings", "apply", new, "--dry-run")
 
 
 def test_one_node_after_the_other_gets_the_new_program_under_load(lab):

@@ -254,16 +254,8 @@ static const char *take_id(struct kea_import *in, struct tree *o)
         plan_set_minor(in->plan);
         return NULL;
     }
-    if (in->options->without_kea_ids && in->subnet_ids.n == 0) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            0,
-            "the subnets get other ids in Kea's API: the cluster's feature level is too low for "
-            "kea-id; to keep them, import again after leasehold upgrade finish");
-    }
     name_index_put(&in->subnet_ids, &in->plan->arena, text, o);
-    return in->options->without_kea_ids ? NULL : text;
+    return text;
 }
 
 static void take_subnet(

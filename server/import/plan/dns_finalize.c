@@ -1,7 +1,6 @@
 #include <string.h>
 
 #include "proto/dns/reverse.h"
-#include "proto/level.h"
 #include "server/import/plan/dns.h"
 #include "server/import/plan/options.h"
 
@@ -330,10 +329,5 @@ void plan_note_dns_steps(struct plan *p, const char *keys_file)
             name_index_put(&reported, &p->arena, n->dns->zone, n->dns);
             note_section(p, n->dns, keys_file);
         }
-    }
-    if (reported.n > 0) {
-        plan_note(p, PLAN_CHANGED, 0, "DNS names need feature level %d", LEVEL_OF_NAMES);
-        plan_set_minor(p);
-        plan_advise(p, "for a cluster below it, import with --names no");
     }
 }

@@ -8,8 +8,7 @@
 /*
  * A host that the old server used in every network is written once, as a global reservation. If the
  * file has only one subnet, or in DHCPv6 one network, the reservation is put there. A host that
- * gives nothing is kept only if the file treats known clients differently. Global reservations need
- * feature level 8, and the report says so if the cluster has a lower one.
+ * gives nothing is kept only if the file treats known clients differently.
  *
  * These become global reservations:
  * - ISC dhcpd: a `host` without a fixed address. One with an address also gets an empty one, if

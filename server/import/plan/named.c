@@ -7,8 +7,7 @@
 #include "storage/settings/named_prefix.h"
 
 /*
- * Makes a named prefix of each prefix that the old server took from its provider. This needs
- * feature level 6.
+ * Makes a named prefix of each prefix that the old server took from its provider.
  * - dnsmasq: a /64 for the interface of each `constructor:`.
  * - RouterOS: the pool of a `/ipv6 dhcp-client`, as long as its `prefix-hint`, or else a /56. A
  *   pool with `from-pool` is a part of it, or without `prefix` a named prefix of its own. If the

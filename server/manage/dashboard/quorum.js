@@ -7,7 +7,6 @@ import { PAIR_KEY, PAIR_PRICE } from "./pair.js";
 import { count, exact, listed, plural, span } from "./words.js";
 import { parse, set } from "./yaml.js";
 
-const LEVEL = 6; // the feature level of the keys
 const KEYS = { "without-quorum": "serve", spare: "5" };
 const KEYS_OF_PAIR = { ...KEYS, spare: "10", headroom: "16h" }; // unless it serves alone
 const LISTED = 6;
@@ -17,7 +16,6 @@ const MINUTE = "2000-01-01T00:00".length; // of a time; its seconds would redraw
  * @typedef {{node: number, reachable: boolean, off: boolean, until: string | null}} Unvouched
  * @typedef {object} Status the part of GET /v1/status that is shown here
  * @property {number} node
- * @property {number} feature_level
  * @property {{serve: string[], renew: string[], headroom_s: number, closed: number,
  *   pair: string | null, long_headroom: boolean, recovered: boolean}} holds
  * @property {{role: string}[]} members
@@ -44,7 +42,7 @@ function missingKeys(top, { members }) {
  */
 export function keysOfNewNetwork(settings, status) {
   const top = parse(settings).value ?? {};
-  if (status.feature_level < LEVEL || top["without-quorum"]) {
+  if (top["without-quorum"]) {
     return {};
   }
   return Object.fromEntries(missingKeys(top, status));
@@ -89,7 +87,7 @@ export const quorumFacts = ({ holds, spares, unvouched }) =>
   [holds, spares, holds.closed > 0 && unvouched.map((n) => [n.node, n.until?.slice(0, MINUTE)])];
 
 /** @param {Status} status */
-export function withoutQuorum({ node, feature_level: level, holds, spares, unvouched, service }) {
+export function withoutQuorum({ node, holds, spares, unvouched, service }) {
   const missed = service.filter((s) => s.nodes.some((n) => n.misses_clients)).map((s) => s.network);
   const served = holds.serve.filter((network) => !missed.includes(network));
   const isEverywhere = served.length === holds.serve.length + holds.renew.length;
@@ -116,7 +114,7 @@ export function withoutQuorum({ node, feature_level: level, holds, spares, unvou
         && link("Let one node serve alone", to("settings", { part: "all", alone: 1 }), "button")),
     holds.renew.length > 0 && h("p", { class: "row" },
       `It only renews leases${holds.serve.length > 0 ? ` in ${some(holds.renew)}` : ""}.`,
-      level >= LEVEL && may("admin")
+      may("admin")
         && link("Serve all clients", to("settings", { part: "all", serve: 1 }), "button")),
     holds.closed > 0 && unvouched.filter((n) => !(holds.recovered && n.reachable))
       .map((n) => waitFor(n, holds.closed)));

@@ -6,7 +6,7 @@ import { afterClick, busyWith } from "./busy.js";
 import {
   folded, readUpload, refusalOf, report, revealRefusal, settled, step, VERBATIM,
 } from "./setup_parts.js";
-import { hasPairKey, PAIR_KEY, PAIR_LEVEL, PAIR_PROMISE } from "./pair.js";
+import { hasPairKey, PAIR_KEY, PAIR_PROMISE } from "./pair.js";
 import { isOpen, presumedAnswers, reviewOf } from "./setup_review.js";
 import { redraw, state } from "./state.js";
 import { field } from "./tell.js";
@@ -110,7 +110,7 @@ export function pairOffer() {
     const value = pairChoice.checked ? "yes" : "no";
     review(() => Object.assign(answers, { [PAIR_KEY]: value }));
   };
-  return state.status.feature_level >= PAIR_LEVEL && [
+  return [
     field("Let one of two servers serve alone", { name: PAIR_KEY }, pairChoice),
     h("p", { class: "quiet" }, PAIR_PROMISE)];
 }

@@ -98,39 +98,11 @@ export function staticChip(m) {
 
 /** @typedef {Map<string, {before: ?object, version: number}>} Written reservations, by id */
 
-/**
- * Reserves the addresses in one change.
- * @param {string[]} addresses
- * @param {Written} written
- */
-async function reserve(addresses, written) {
-  const done = await sendEdit("POST", "leases:make-static", { addresses });
-  for (const { id, before } of done.reservations) {
-    written.set(id, { before, ...written.get(id), version: done.version });
-  }
-}
-
 /** @param {Written} written */
 async function restore(written) {
   for (const [id, { before, version }] of [...written].reverse()) {
     await sendEdit(before ? "PUT" : "DELETE", `reservations/${id}`, before ?? undefined,
       ifMatch(version));
-  }
-}
-
-/**
- * Below feature level 6, a change has only one reservation. A refusal takes the earlier ones back.
- * @param {string[]} addresses
- * @param {Written} written
- */
-async function reserveOneByOne(addresses, written) {
-  try {
-    for (const address of addresses) {
-      await reserve([address], written);
-    }
-  } catch (error) {
-    await restore(written);
-    throw error;
   }
 }
 
@@ -147,15 +119,11 @@ export async function makeStatic(client, only) {
   if (addresses.length === 0) {
     throw new Error("the client has no lease that is not reserved");
   }
+  const done = await sendEdit("POST", "leases:make-static", { addresses });
   /** @type {Written} */
   const written = new Map();
-  try {
-    await reserve(addresses, written);
-  } catch (error) {
-    if (error.problem?.outcome !== "unsupported") {
-      throw error;
-    }
-    await reserveOneByOne(addresses, written);
+  for (const { id, before } of done.reservations) {
+    written.set(id, { before, ...written.get(id), version: done.version });
   }
   return {
     told: [verbatim(m.title ?? m.id), ` keeps ${listed(addresses)} permanently.`],

@@ -344,14 +344,6 @@ TEST(what_keeps_names_from_a_dns_server_is_told)
     }
 }
 
-TEST(times_that_wait_for_the_end_of_an_upgrade_are_told)
-{
-    assert_string_equal(
-        alerts_with("'leader': 1", "'leader': 1, 'time_behind_ms': 10800000"),
-        "warning: all times are shown 3 h too early since all nodes were off; when all nodes "
-        "have the new version, run leasehold upgrade finish\n");
-}
-
 TEST(a_node_that_is_cut_off_does_not_say_that_nobody_answers)
 {
     assert_string_equal(
@@ -711,7 +703,6 @@ int main(void)
         cmocka_unit_test(a_disk_that_limits_the_database_is_named_from_half_of_the_limit_on),
         cmocka_unit_test(what_a_hook_has_missed_is_told_for_a_day),
         cmocka_unit_test(what_keeps_names_from_a_dns_server_is_told),
-        cmocka_unit_test(times_that_wait_for_the_end_of_an_upgrade_are_told),
         cmocka_unit_test(a_node_that_is_cut_off_does_not_say_that_nobody_answers),
         cmocka_unit_test(a_lost_log_is_told_only_while_no_quorum_replaces_it),
         cmocka_unit_test(the_clients_that_a_returning_node_has_served_are_told),

@@ -203,24 +203,13 @@ TEST(a_host_without_an_address_is_global_unless_it_is_given_nothing)
                                "subnet 10.2.0.0 netmask 255.255.255.0 { }\n"
                                "host a { hardware ethernet 02:00:00:00:00:01; }\n"
                                "host b { hardware ethernet 02:00:00:00:00:02; filename \"x\"; }\n";
-    const struct import_options older = { .without_global_hosts = true };
     struct plan *plan = plan_case_import("dhcpd", bytes_of_text(text));
 
     assert_true(plan_case_has(plan, PLAN_UNRELATED, 3, "given nothing"));
     assert_int_equal(plan->global_hosts->line, 4);
     assert_null(plan->global_hosts->next);
     assert_int_equal(plan->n_notes[PLAN_CHANGED], 0);
-    plan = plan_free(plan);
-    assert_int_equal(
-        import_plan(import_format_by_name("dhcpd"), bytes_of_text(text), &older, &plan), 0);
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "after leasehold upgrade finish"));
-    plan = plan_free(plan);
-    plan = plan_case_import(
-        "dhcpd",
-        bytes_of_text("host a { hardware ethernet 02:00:00:00:00:01;\n"
-                      "filename \"x\"; }\n"));
-    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 1, "no subnet that it could be in"));
-    plan = plan_free(plan);
+    (void)plan_free(plan);
 }
 
 TEST(an_open_block_or_quote_is_a_problem)

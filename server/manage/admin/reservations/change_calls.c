@@ -68,7 +68,6 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
             find(sources->store, drafts, d);
         }
     }
-    drafts->level = store_level(sources->store);
     drafts->settings_version = network_map_version(map);
     drafts->prefixes.at = arena_array(&call->arena, prefixes->n + 1, sizeof *prefixes->at);
     for (unsigned i = 0; drafts->prefixes.at != NULL && i < prefixes->n; i++) {
@@ -222,13 +221,17 @@ static struct operator_reservation *add_row(struct trial *t, struct draft *d)
 static void add_rows(struct trial *t, struct draft *d, const struct lease6_context *context)
 {
     const struct added_reservation value = d->tried.encoded.n > 0 ? d->tried : d->change.value;
-    const unsigned level = store_level(t->sources->store);
     struct operator_reservation fresh = { .subnet_id = value.subnet_id, .encoded = value.encoded };
+    struct reservation_verdict v;
 
     if (value.encoded.n > 0 &&
         reservation_decode(value.encoded, &t->call->arena, &fresh.value) != 0) {
         t->call->arena.is_exhausted = true;
         return;
+    }
+    if (!d->change.is_in_settings &&
+        !reservation_fits_level(&fresh.value, store_level(t->sources->store), &v)) {
+        draft_refuse(d, OUTCOME_UNSUPPORTED, bulk_sentence(&t->call->arena, "%s", v.text));
     }
     d->asked.note = value.encoded.n > 0 ? note_of(t, &fresh, context) : NULL;
     if (!d->is_skipped && d->change.expected_version != 0) {
@@ -243,13 +246,6 @@ static void add_rows(struct trial *t, struct draft *d, const struct lease6_conte
 
     fresh.id = row->id;
     *row = fresh;
-    if (level < LEVEL_OF_CHANGE_SETS && d->change.expected_version != 0) {
-        /* The older command also checks who holds an address that stays with its client. */
-        const struct reservation_verdict v =
-            reservation_check_leases(context, store_leases(t->sources->store), row, level);
-
-        take_verdict(t, t->n - 1, &v);
-    }
 }
 
 static bool try_all(struct call *call, const struct admin_sources *sources)

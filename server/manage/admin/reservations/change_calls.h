@@ -23,7 +23,6 @@ struct drafts {
     struct draft *at;
     unsigned n;
     /* from the lookup */
-    unsigned level;
     uint64_t settings_version;
     struct prefix_table prefixes;
     struct result last_put; /* of a row that has its new value already */
@@ -42,9 +41,8 @@ extern const struct call_task change_look_up_task;
 extern const struct call_task change_trial_task;
 
 /*
- * Makes @call propose @drafts, with the new @settings unless that is NULL, by commands that the
- * cluster's feature level has. It may refuse some drafts, and give others new ids. Returns 0,
- * ERR_NOMEM or PACKED_TOO_LARGE.
+ * Makes @call propose @drafts, with the new @settings unless that is NULL. It may refuse some
+ * drafts, and give others new ids. Returns 0, ERR_NOMEM or PACKED_TOO_LARGE.
  */
 int change_command_make(
     struct call *call,

@@ -6,8 +6,7 @@
 #include "server/manage/admin/reservations/change_calls.h"
 #include "storage/settings/packed.h"
 
-/* Encodes a change set. Nothing else depends on the feature level: below level 8 there are commands
- * for one change, for the additions of an import, and for a few reservations that fit in turn. */
+/* Encodes a change set as the smallest command that can hold it. */
 
 struct encoder {
     struct call *call;
@@ -48,21 +47,6 @@ static void split(const struct encoder *e)
     for (unsigned i = 0; call->items != NULL && i < call->n_items; i++) {
         call->items[i].is_wanted = !e->drafts->at[i].is_skipped;
         call->items[i].command = single_command(e, &e->drafts->at[i]);
-    }
-}
-
-static void as_items(const struct encoder *e)
-{
-    struct put_reservation_command *items = arena_array(&e->call->arena, e->n, sizeof *items);
-    struct command *c = &e->call->command;
-
-    *c = (struct command){ .kind = COMMAND_PUT_RESERVATIONS, .put_reservations.items = items };
-    for (unsigned i = 0; items != NULL && i < e->drafts->n; i++) {
-        const struct draft *d = &e->drafts->at[i];
-
-        if (!d->is_skipped) {
-            items[c->put_reservations.n_items++] = single_command(e, d).put_reservation;
-        }
     }
 }
 
@@ -153,22 +137,11 @@ static int as_settings(
 /* Returns false if the rows do not fit into one command. */
 static bool as_rows(const struct encoder *e, const struct change_set *set)
 {
-    const bool is_old = e->drafts->level < LEVEL_OF_CHANGE_SETS;
-
     if (set->is_import && e->n_new == e->n && e->n <= ADD_RESERVATIONS_MAX) {
-        return !set->may_split
-                   ? as_additions(e, true)
-                   : e->drafts->level >= LEVEL_OF_ADD_RESERVATIONS && as_additions(e, false);
+        return as_additions(e, !set->may_split);
     }
-    if (e->n == 1 && (is_old || e->n_new + e->n_removed == 1)) {
+    if (e->n == 1 && e->n_new + e->n_removed == 1) {
         e->call->command = single_command(e, e->last);
-        return true;
-    }
-    if (is_old && set->may_split) {
-        return false;
-    }
-    if (is_old && !set->is_import && e->n_removed == 0 && e->n <= PUT_RESERVATIONS_MAX) {
-        as_items(e);
         return true;
     }
     e->call->command.kind = COMMAND_PUT_RESERVATIONS;
@@ -220,7 +193,7 @@ int change_command_make(
     if (settings != NULL) {
         /* Their versions keep each former value too, so the edits are listed for the audit log only
          * where that is possible. */
-        r = as_settings(&e, *settings, drafts->level >= LEVEL_OF_CHANGE_SETS, set->is_import);
+        r = as_settings(&e, *settings, true, set->is_import);
         r = r == PACKED_TOO_LARGE ? as_settings(&e, *settings, false, set->is_import) : r;
     } else if (as_rows(&e, set)) {
         /* it is one command */

@@ -7,7 +7,6 @@
 
 #include "base/err.h"
 #include "base/memory.h"
-#include "proto/level.h"
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/settings_body.h"
@@ -126,10 +125,8 @@ static bool is_written(const struct draft *d)
  * which a row would conflict with. */
 static bool needs_settings(const struct run *r, const struct draft *d)
 {
-    return d->has_several_macs &&
-           (r->drafts->level < LEVEL_OF_ADDED_MACS ||
-            (r->set->is_single && r->set->may_edit_file && !d->had_several_macs &&
-             role_permits(r->request.role, ROLE_ADMIN)));
+    return d->has_several_macs && !d->had_several_macs && r->set->is_single &&
+           r->set->may_edit_file && role_permits(r->request.role, ROLE_ADMIN);
 }
 
 static void check_draft(const struct run *r, struct draft *d)

@@ -10,9 +10,8 @@
  * state after its last change, so two hosts can swap their addresses. For HTTP threads.
  *
  * A reservation of the settings is changed in their text, as a new version. That needs the role
- * admin. Any other is a row. Below feature level 10, a row cannot have several MAC addresses, so
- * such a reservation goes into the settings. It also does if an admin adds it, or gives it the
- * second one, by a request for it alone that has ?edit-settings.
+ * admin. Any other is a row. One with several MAC addresses also goes into the settings if an admin
+ * adds it, or gives it the second one, by a request for it alone that has ?edit-settings.
  */
 enum { CHANGE_SET_MAX = CHANGED_RESERVATIONS_MAX };
 

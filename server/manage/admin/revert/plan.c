@@ -104,7 +104,7 @@ static bool try_rows(struct call *call, const struct admin_sources *sources)
     const struct store *s = sources->store;
     const struct lease6_context context = store6_context(s, replica_cluster_time(sources->replica));
     const unsigned level = store_level(s);
-    const unsigned strict = level < LEVEL_OF_HOST_REPLACED ? level : LEVEL_OF_HOST_REPLACED - 1;
+    const unsigned strict = LEVEL_OF_HOST_REPLACED - 1;
     struct trials *all = call->input;
     char detail[CALL_DETAIL_MAX];
 
@@ -229,8 +229,7 @@ static bool plan_reservations(struct revert *r)
          is_good && (row = reservation_table_next(r->backup.reservations, &at)) != NULL;) {
         is_good = want_reservation(r, row);
     }
-    r->is_one_set = r->level >= LEVEL_OF_CHANGE_SETS &&
-                    (revert_changes_settings(r) ? fits_one_entry(r) : r->n <= CALL_ITEMS_MAX);
+    r->is_one_set = revert_changes_settings(r) ? fits_one_entry(r) : r->n <= CALL_ITEMS_MAX;
     for (unsigned i = 0; is_good && i < r->n; i += CALL_ITEMS_MAX) {
         is_good = skip_held(r, i);
     }

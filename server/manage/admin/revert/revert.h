@@ -29,7 +29,6 @@ struct revert {
     struct revert_change *changes;
     unsigned n;
     size_t capacity;
-    unsigned level; /* the cluster's feature level */
     /* The reservations that change do so together, and with the settings if those change. So hosts
      * can trade addresses. */
     bool is_one_set;

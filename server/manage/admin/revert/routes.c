@@ -60,13 +60,15 @@ static bool read_current(struct revert *r, unsigned needed_level)
         return false;
     }
 
-    r->level = (unsigned)member_number(row, "feature_level");
+    const long long level = member_number(row, "feature_level");
+
     json_decref(row);
-    if (r->level < needed_level) {
+    /* Refused halfway for its level, a revert would have removed reservations for nothing. */
+    if (level < needed_level || level < feature_level(FEATURE_CHANGE_SETS)) {
         return refuse(
             r,
             MHD_HTTP_CONFLICT,
-            "the backup has newer features than this cluster: finish the upgrade first");
+            "this revert needs a higher feature level: run leasehold upgrade finish first");
     }
     return operator_data_of_database(r->request.database, &r->current) == 0 ||
            refuse(r, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read");

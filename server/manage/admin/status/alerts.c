@@ -153,10 +153,6 @@ static void check_cluster(struct alerts *a, const struct status *status)
         alerts_raise(a, ALERT_IS_PARTNER_MISSING);
         alerts_about(a, 0, NULL, NULL);
     }
-    if (status->time_behind_ms > 0) {
-        alerts_set_span(a, "span", (status->time_behind_ms + 59999) / 60000 * 60);
-        alerts_raise(a, ALERT_IS_TIMES_EARLY);
-    }
     if (status->settings_version > 0) {
         return;
     }

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "proto/level.h"
 #include "server/manage/admin/status/verdict_nodes.h"
 #include "storage/state/lineage.h"
 
@@ -61,9 +60,7 @@ const char *pair_judge(const struct status *status)
     if (status->holds.pair_serves_alone) {
         return applies ? "on" : pair_is_alone_for_now(status) ? NULL : "idle";
     }
-    return applies && is_pair(status) && status->feature_level >= LEVEL_OF_LASTING_RUNS
-               ? "suggested"
-               : NULL;
+    return applies && is_pair(status) ? "suggested" : NULL;
 }
 
 bool pair_is_on(const struct status *status)

@@ -540,7 +540,6 @@ static struct status cluster_of(const struct admin_sources *sources, struct aren
         .config_file = sources->config_path == NULL
                            ? NULL
                            : status_text(arena, bytes_of_text(sources->config_path)),
-        .time_behind_ms = replica_time_behind(r),
         .settings_version = (int64_t)network_map_version(store_map(s)),
         .leases_late = exchanges_are_timing_out(sources->exchanges),
         .settings_coming = *sources->settings_are_coming,

@@ -10,7 +10,6 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "proto/level.h"
 #include "server/config/read_file.h"
 #include "server/import/export/export.h"
 #include "server/import/export/rsc_out.h"
@@ -161,12 +160,16 @@ void import_note_no_older_leases(struct plan *p, const char *path)
         path);
 }
 
+/* The cluster that is to get the settings. Without one, it is a new cluster. */
+struct import_target {
+    bool pair_serves_alone; /* its settings have that key, which an import must not drop */
+    unsigned n_voters;
+};
+
 static struct import_target target_of(const json_t *status)
 {
     const json_t *members = json_object_get(status, "members");
-    const long long level = member_number(status, "feature_level");
     struct import_target target = {
-        .level = level > 0 ? (unsigned)level : level_highest(),
         .pair_serves_alone = member_is_true(json_object_get(status, "holds"), "pair_serves_alone"),
     };
 
@@ -176,7 +179,7 @@ static struct import_target target_of(const json_t *status)
     return target;
 }
 
-struct import_target import_ask_target(const struct ctl_line *line)
+static struct import_target ask_target(const struct ctl_line *line)
 {
     struct import_target target = target_of(NULL);
     struct node_response answer;
@@ -192,21 +195,15 @@ int import_choose_features(
     const struct ctl_line *line, bool is_for_cluster, struct import_options *options)
 {
     const char *given = line->values[CTL_OPTION_NAMES];
-    const struct import_target target = is_for_cluster ? import_ask_target(line) : target_of(NULL);
-    const unsigned level = target.level;
+    const struct import_target target = is_for_cluster ? ask_target(line) : target_of(NULL);
 
-    options->without_kea_ids = level < LEVEL_OF_KEA_ID;
-    options->without_global_hosts = level < LEVEL_OF_GLOBAL_RESERVATIONS;
-    options->serves_alone = level >= LEVEL_OF_WITHOUT_QUORUM;
+    options->serves_alone = true;
     options->may_be_pair = target.n_voters == 2;
     options->pair_serves_alone = target.pair_serves_alone;
     if (given != NULL && strcmp(given, "no") == 0) {
         options->why_no_names = "you said --names no";
     } else if (given != NULL && strcmp(given, "yes") != 0) {
         return ctl_fail(CTL_USAGE, "--names: expected yes or no");
-    } else if (given == NULL && level < LEVEL_OF_NAMES) {
-        options->why_no_names = "the cluster's feature level is too low for them; import again "
-                                "after leasehold upgrade finish, or with --names yes";
     }
     return CTL_DONE;
 }

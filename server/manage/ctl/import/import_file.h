@@ -26,16 +26,7 @@ int import_file_read(
 int import_options_of(
     const struct ctl_line *line, bool map_used[CTL_WHERE_MAX], struct import_options *ret_options);
 
-/* The cluster that is to get the settings. Without one, it is a new cluster of this version. */
-struct import_target {
-    unsigned level;
-    bool pair_serves_alone; /* its settings have that key, which an import must not drop */
-    unsigned n_voters;
-};
-
-struct import_target import_ask_target(const struct ctl_line *line);
-
-/* Takes --names. With @is_for_cluster, leaves out what the cluster's feature level forbids. */
+/* Takes --names. With @is_for_cluster, asks the node whether its cluster is a pair. */
 int import_choose_features(
     const struct ctl_line *line, bool is_for_cluster, struct import_options *options);
 

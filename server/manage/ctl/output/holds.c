@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/level.h"
 #include "server/config/settings_file.h"
 #include "server/manage/ctl/output/duration.h"
 #include "server/manage/ctl/output/member_name.h"
@@ -35,16 +34,13 @@ static void print_serve(const json_t *status, const json_t *holds)
         n_left);
 }
 
-static void print_renew(const json_t *status, size_t n_renew, size_t n_serve)
+static void print_renew(size_t n_renew, size_t n_serve)
 {
     (void)printf("without quorum: would only renew");
     if (n_serve > 0) {
         (void)printf(" in %zu of %zu networks", n_renew, n_renew + n_serve);
     }
-    (void)printf(
-        "; to serve all, set without-quorum: serve%s\n",
-        member_number(status, "feature_level") < LEVEL_OF_WITHOUT_QUORUM ? " after the upgrade"
-                                                                         : "");
+    (void)printf("; to serve all, set without-quorum: serve\n");
 }
 
 static void print_pair(const json_t *holds)
@@ -129,7 +125,7 @@ void holds_print(const json_t *status)
         print_serve(status, holds);
     }
     if (may_lose_quorum && n_renew > 0) {
-        print_renew(status, n_renew, n_serve);
+        print_renew(n_renew, n_serve);
     }
     if (member_is_true(status, "majority")) {
         print_pair(holds);

@@ -24,8 +24,6 @@ struct import_run {
     const struct plan_reservation **all; /* without those that repeat an address */
     size_t n_all;
     unsigned n_contradictions;
-    bool
-        takes_all_macs; /* of a client; below feature level 10, only the settings can have several */
     const struct plan_reservation *chunk[CHUNK_MAX];
     unsigned n_chunk;
     struct import_counts counts;
@@ -78,16 +76,6 @@ static char *body_of(const struct import_run *run)
         const struct plan_reservation *r = run->chunk[i];
         json_t *words = plan_reservation_json(r);
 
-        if (r->other_macs != NULL && !run->takes_all_macs) {
-            (void)fprintf(
-                stderr,
-                "%s:%u: %s alone gets the address; for all MAC addresses of the client write them "
-                "into the settings with leasehold settings edit\n",
-                run->path,
-                r->line,
-                r->hw_address);
-            is_whole = json_object_set_new(words, "hw-address", json_string(r->hw_address)) == 0;
-        }
         if (r->network != NULL) {
             is_whole =
                 json_object_set_new(words, "network", json_string(r->network)) == 0 && is_whole;
@@ -175,32 +163,6 @@ static int each(struct import_run *run, const char *query)
         run->chunk[run->n_chunk++] = run->all[i];
     }
     return exit == CTL_DONE && run->n_chunk > 0 ? post_chunk(run, query) : exit;
-}
-
-/* Returns whether the node would take the first client with several MAC addresses. Below feature
- * level 10 it does not if the settings are kept in a file, or the caller is no admin. */
-static bool takes_all_macs(const struct import_run *run)
-{
-    const struct node_request request = { .route = REQUEST(import_reservations),
-                                          .query = "dry-run=yes",
-                                          .is_quiet = true };
-    json_t *list = json_array();
-    json_t *body = json_pack("{s:o}", "reservations", list);
-    struct node_response answer;
-    bool takes = false;
-
-    for (size_t i = 0; body != NULL && i < run->n_all && json_array_size(list) == 0; i++) {
-        if (run->all[i]->other_macs != NULL) {
-            (void)json_array_append_new(list, plan_reservation_json(run->all[i]));
-        }
-    }
-    if (body != NULL && json_array_size(list) > 0 &&
-        ctl_send(run->line, &request, body, &answer) == CTL_DONE) {
-        takes = json_integer_value(json_object_get(answer.body, "refused")) == 0;
-        node_response_deinit(&answer);
-    }
-    json_decref(body);
-    return takes;
 }
 
 /* --- the file as a whole --- */
@@ -387,7 +349,6 @@ int reservation_import_plan(const struct ctl_line *line, const char *path, const
         exit = ctl_fail(CTL_REFUSED, "out of memory");
     } else {
         refuse_contradictions(&run);
-        run.takes_all_macs = takes_all_macs(&run);
         exit = import_all(&run);
     }
     free(run.all);

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/level.h"
 #include "server/dhcp/io/host.h"
 #include "server/manage/ctl/dns/names_key.h"
 #include "server/manage/ctl/import/import_file.h"
@@ -59,12 +58,11 @@ int old_files_check(const struct old_files *f)
     return exit;
 }
 
-int old_files_convert(
-    const struct old_files *f, unsigned level, bool pair_serves_alone, char **ret_settings)
+int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **ret_settings)
 {
     f->set.plan->may_be_pair = true;
     f->set.plan->pair_serves_alone = pair_serves_alone;
-    f->set.plan->has_top_keys = level >= LEVEL_OF_ALL_NETWORKS;
+    f->set.plan->has_top_keys = true;
     *ret_settings = plan_to_yaml(f->set.plan);
     return *ret_settings != NULL ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
 }

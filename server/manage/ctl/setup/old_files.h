@@ -19,10 +19,8 @@ int old_files_recognise(struct old_files *f);
 /* Fails if a file was refused, and names each with its line and the cause. */
 int old_files_check(const struct old_files *f);
 
-/* Converts the main file to a network.yaml for a cluster at the feature @level. It may have errors,
- * and the caller frees it. */
-int old_files_convert(
-    const struct old_files *f, unsigned level, bool pair_serves_alone, char **ret_settings);
+/* Converts the main file to a network.yaml. It may have errors, and the caller frees it. */
+int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **ret_settings);
 
 /* Prints the notes of all files. No text names a flag. */
 void old_files_report(const struct old_files *f);

@@ -4,7 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "proto/level.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/api/settings_text.h"
 #include "server/manage/ctl/cluster/dashboard.h"
@@ -66,7 +65,6 @@ static int plan(
     struct ip4 *ret_own,
     char **ret_settings)
 {
-    const unsigned level = import_ask_target(line).level;
     struct init_answers a;
     char *made = NULL;
 
@@ -76,7 +74,7 @@ static int plan(
         files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
 
     if (exit == CTL_DONE) { /* a second server joins later, if at all */
-        exit = init_pair_choose(line, level >= LEVEL_OF_LASTING_RUNS, &a.network.pair_serves_alone);
+        exit = init_pair_choose(line, true, &a.network.pair_serves_alone);
     }
     if (exit != CTL_DONE) {
         return exit;
@@ -86,7 +84,7 @@ static int plan(
     if (files->set.main == NULL) {
         made = first_files_network(&a.network);
     } else {
-        (void)old_files_convert(files, level, a.network.pair_serves_alone, &made);
+        (void)old_files_convert(files, a.network.pair_serves_alone, &made);
     }
     exit = review_terminal_run(line, files, made == NULL ? "" : made, ret_settings);
     free(made);

@@ -11,7 +11,6 @@
 
 #include "base/memory.h"
 #include "base/platform.h"
-#include "proto/level.h"
 #include "server/manage/admin/setup/step.h"
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/init/home.h"
@@ -226,19 +225,12 @@ static int replace_node(int (*run)(struct step *s), struct step *s)
 
 /* --- on a node without settings --- */
 
-static unsigned own_level(void)
-{
-    static const struct ctl_line own_node = { .command = NULL };
-
-    return import_ask_target(&own_node).level;
-}
-
-/* It is chosen unless it is declined, or the cluster's feature level is too low. */
+/* It is chosen unless it is declined. */
 static bool wants_pair_key(const struct step *s)
 {
-    return strcmp(member_text(json_object_get(s->order, "answers"), "pair-serves-alone"), "no") !=
-               0 &&
-           own_level() >= LEVEL_OF_LASTING_RUNS;
+    const json_t *answers = json_object_get(s->order, "answers");
+
+    return strcmp(member_text(answers, "pair-serves-alone"), "no") != 0;
 }
 
 static int suggest_settings(const struct step *s, json_t *answers, char **ret_settings)
@@ -283,9 +275,8 @@ static int review(struct step *s)
         old_files_report(&s->files);
     }
     if (exit == CTL_DONE && edited == NULL) {
-        exit = s->files.set.main == NULL
-                   ? suggest_settings(s, answers, &made)
-                   : old_files_convert(&s->files, own_level(), wants_pair_key(s), &made);
+        exit = s->files.set.main == NULL ? suggest_settings(s, answers, &made)
+                                         : old_files_convert(&s->files, wants_pair_key(s), &made);
     }
     if (exit == CTL_DONE) {
         const struct review r = {
