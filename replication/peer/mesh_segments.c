@@ -6,8 +6,8 @@
  * A tunnel or switch may drop large packets without an ICMP error, and Linux probes for that only
  * if enabled for the whole host. So connections start with segments that fit the minimum MTU of
  * IPv6. After a connection got stuck, new ones fit the smallest packet that every IPv4 host
- * accepts. Either end's limit applies to both directions (the MSS option). The listener can have only one limit for all peers, so the whole mesh
- * has one.
+ * accepts. Either end's limit applies to both directions (the MSS option). The listener can have
+ * only one limit for all peers, so the whole mesh has one.
  */
 enum {
     SMALL_MS = 600000, /* small segments are used this long after a stuck connection */

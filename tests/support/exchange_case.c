@@ -1,16 +1,47 @@
 #include "support/exchange_case.h"
 
+#include "proto/level.h"
+#include "support/test.h"
+
 struct one_node node;
 
-int exchange_case_setup(void **state)
+static int open_at(unsigned level)
 {
-    (void)state;
+    const struct command first = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = level },
+    };
+
     if (one_node_open(&node) != 0) {
         return -1;
     }
     node.view.nodes[1].is_serving = false;
     node.view.nodes[2].is_serving = false;
-    return 0;
+    return one_node_apply(&node, first) == OUTCOME_DONE ? 0 : -1;
+}
+
+int exchange_case_setup(void **state)
+{
+    (void)state;
+    return open_at(LEVEL_HIGHEST);
+}
+
+void exchange_case_reopen_at(unsigned level)
+{
+    one_node_close(&node);
+    assert_int_equal(open_at(level), 0);
+}
+
+void exchange_case_raise_level(unsigned level)
+{
+    const struct command upgraded = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = LEVEL_HIGHEST },
+    };
+    const struct command raise = { .kind = COMMAND_RAISE_LEVEL, .raise_level.level = level };
+
+    assert_int_equal(one_node_apply(&node, upgraded), OUTCOME_DONE);
+    assert_int_equal(one_node_apply(&node, raise), OUTCOME_DONE);
 }
 
 int exchange_case_teardown(void **state)

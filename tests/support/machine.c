@@ -1,30 +1,9 @@
 #include "support/machine.h"
 
-#include "proto/level.h"
 #include "support/client.h"
 #include "support/test.h"
 
 static const struct ip4 id1 = { 0xc0a80101 }; /* this node's */
-
-void machine_form(unsigned level)
-{
-    const struct command c = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = level },
-    };
-
-    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
-}
-
-int machine_setup(void **state)
-{
-    int r = exchange_case_setup(state);
-
-    if (r == 0) {
-        machine_form(LEVEL_HIGHEST);
-    }
-    return r;
-}
 
 unsigned machine_discover(uint8_t mac, const char *name, struct ip4 wanted)
 {

@@ -80,7 +80,7 @@ static inline int setup_at(void **state, unsigned level)
     };
 
     assert_int_equal(exchange_case_setup(state), 0);
-    machine_form(level);
+    exchange_case_reopen_at(level);
     site6_apply(&node, SETTINGS(SERVE, ""));
     assert_int_equal(one_node_apply(&node, second), OUTCOME_DONE);
     for (uint32_t n = 1; n <= 2; n++) {

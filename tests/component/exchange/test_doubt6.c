@@ -18,13 +18,7 @@ static const struct hardware other_host = {
 /* Applies @settings, serves @client unless it is 0, and recovers the node. Returns that reply. */
 static struct last_reply6 recover_with(const char *settings, unsigned client)
 {
-    const struct command first = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 5, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
-
     site6_apply(&node, settings);
-    (void)one_node_apply(&node, first);
 
     const struct last_reply6 known =
         client == 0 ? (struct last_reply6){ .has_na = false } : site6_obtain(&node, client);

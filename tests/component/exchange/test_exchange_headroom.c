@@ -116,8 +116,6 @@ TEST(rule_71_without_a_majority_what_is_left_of_the_hold_is_promised_and_no_more
 
 TEST(one_of_three_lets_a_client_rebind_whose_lease_it_cannot_extend)
 {
-    machine_form(LEVEL_HIGHEST);
-
     const struct ip4 address = bound_client();
     struct client_message rebinding = client_renewing(1, address);
 

@@ -302,6 +302,8 @@ TEST(rule_57_the_log_counts_too_whoever_proposes)
     struct command c = {
         .kind = COMMAND_DECLINE,
         .decline = { .client_key = bytes_of("\x01\x02\x00\x00\x00\x00\x01", 7),
+                    .hw_type = 1,
+                    .hw_address = bytes_of("\x02\x00\x00\x00\x00\x01", 6),
                     .server_id = id1,
                     .offered = true },
     };
@@ -357,6 +359,12 @@ TEST(one_hardware_address_gets_only_so_many_leases_whatever_it_calls_itself)
     take(1, none);
     take(2, none);
     assert_int_equal(ask(3, none), 0);
+    one_node_probed(
+        &node,
+        &(struct hardware){
+            1, { 2, 0, 0, 0, 0, 2 },
+             6
+    }); /* it is in use */
     assert_int_equal(count_of(REASON_LIMITED), 1);
     assert_int_equal(ask(1, none), 1); /* it has its lease */
     one_node_wait(&node, 100);
@@ -379,25 +387,16 @@ TEST(one_circuit_of_a_relay_gets_only_so_many_leases)
     assert_int_equal(ask(4, other), 1);
 }
 
-static void raise_level(void)
-{
-    const struct command c = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
-
-    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
-}
-
 TEST(equal_ports_of_two_switches_have_a_limit_each)
 {
     const struct bytes east = bytes_of("\1\2p5\2\4east", 10), west = bytes_of("\1\2p5\2\4west", 10);
 
+    exchange_case_reopen_at(LEVEL_OF_SWITCH_CIRCUITS - 1);
     widen_pool(119);
     set_limits((struct network_limits){ .leases_per_circuit = 1 });
     take(1, east);
-    assert_int_equal(ask(2, west), 0); /* an older node would refuse it */
-    raise_level();
+    assert_int_equal(ask(2, west), 0);
+    exchange_case_raise_level(LEVEL_HIGHEST);
     take(2, west);
     take(2, west); /* its own lease does not count */
     assert_int_equal(ask(3, east), 0);
@@ -408,7 +407,6 @@ TEST(equal_ports_of_two_switches_have_a_limit_each)
 
 TEST(a_remote_id_that_names_the_client_does_not_evade_the_limit)
 {
-    raise_level();
     widen_pool(119);
     set_limits((struct network_limits){ .leases_per_circuit = 1 });
     take(1, bytes_of("\1\2p5\2\6\2\0\0\0\0\1", 12));
@@ -417,7 +415,6 @@ TEST(a_remote_id_that_names_the_client_does_not_evade_the_limit)
 
 TEST(equal_ports_of_two_switches_have_a_rate_of_new_clients_each)
 {
-    raise_level();
     widen_pool(119);
     set_limits((struct network_limits){ .new_clients_per_circuit = 1 });
     assert_int_equal(ask(1, bytes_of("\1\2p5\2\4east", 10)), 1);

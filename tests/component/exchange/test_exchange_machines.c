@@ -117,7 +117,7 @@ static int setup_old(void **state)
     int r = exchange_case_setup(state);
 
     if (r == 0) {
-        machine_form(2);
+        exchange_case_reopen_at(2);
     }
     return r;
 }
@@ -136,16 +136,11 @@ TEST(below_level_3_the_identifier_alone_tells_who_a_client_is)
 /* The upgrade ends between the OFFER and the next DISCOVER. */
 TEST(an_offer_does_not_keep_its_address_from_its_client_when_the_level_rises)
 {
-    const struct command raise = {
-        .kind = COMMAND_RAISE_LEVEL,
-        .raise_level.level = 3,
-    };
     struct ip4 offered = IP4_ANY;
 
     assert_int_equal(machine_discover(1, "\377copy", IP4_ANY), 1);
     offered = client_last_reply(&node)->header.yiaddr;
-    machine_form(LEVEL_HIGHEST);
-    assert_int_equal(one_node_apply(&node, raise), OUTCOME_DONE);
+    exchange_case_raise_level(3);
     one_node_wait(&node, 1000);
     assert_int_equal(machine_discover(1, "\377copy", IP4_ANY), 1);
     assert_int_equal(client_last_reply(&node)->header.yiaddr.value, offered.value);
@@ -416,7 +411,8 @@ TEST(a_lease_tells_how_long_its_client_waited_the_last_time_that_it_had_to)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-#define CASE(name) cmocka_unit_test_setup_teardown(name, machine_setup, exchange_case_teardown)
+#define CASE(name) \
+    cmocka_unit_test_setup_teardown(name, exchange_case_setup, exchange_case_teardown)
         CASE(every_stage_of_a_machine_gets_what_is_reserved_for_its_mac),
         CASE(two_programs_on_a_mac_without_a_reservation_have_an_address_each),
         CASE(a_running_lease_outlives_a_change_of_match_client_id_and_back),

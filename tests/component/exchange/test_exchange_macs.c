@@ -327,7 +327,7 @@ static int setup_level_3(void **state)
     int r = exchange_case_setup(state);
 
     if (r == 0) {
-        machine_form(3);
+        exchange_case_reopen_at(3);
     }
     return r;
 }
@@ -335,7 +335,6 @@ static int setup_level_3(void **state)
 /* Members that know only the former rule apply the same log. */
 TEST(below_level_4_every_mac_gets_an_address_of_its_own)
 {
-    const struct command raise = { .kind = COMMAND_RAISE_LEVEL, .raise_level.level = 4 };
     struct ip4 first, second;
 
     detect(CONFLICT_DETECTION_ARP);
@@ -356,8 +355,7 @@ TEST(below_level_4_every_mac_gets_an_address_of_its_own)
     };
 
     assert_int_equal(one_node_apply(&node, c), OUTCOME_TAKEN);
-    machine_form(LEVEL_HIGHEST);
-    assert_int_equal(one_node_apply(&node, raise), OUTCOME_DONE);
+    exchange_case_raise_level(4);
     assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
 }
 
@@ -416,14 +414,15 @@ TEST(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time)
 
 TEST(an_old_release_ends_no_later_renewal_before_the_upgrade_is_finished)
 {
-    machine_form(3);
+    exchange_case_reopen_at(3);
     release_and_lose_time();
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-#define CASE(name) cmocka_unit_test_setup_teardown(name, machine_setup, exchange_case_teardown)
+#define CASE(name) \
+    cmocka_unit_test_setup_teardown(name, exchange_case_setup, exchange_case_teardown)
         CASE(one_mac_of_a_machine_at_a_time_has_the_address_and_the_next_is_looked_for_first),
         CASE(what_was_found_unused_before_the_first_mac_came_counts_for_nothing),
         CASE(a_node_that_cannot_look_takes_no_address_from_another_mac),

@@ -101,20 +101,8 @@ static struct ip4 server_of(uint8_t client, struct ip4 address)
     return server_id;
 }
 
-/* All nodes know each other by an address in each subnet. */
-static void form_cluster(void)
-{
-    const struct command first = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
-
-    assert_int_equal(one_node_apply(&node, first), OUTCOME_DONE);
-}
-
 TEST(rule_28_the_identifier_is_in_the_subnet_of_the_client)
 {
-    form_cluster();
     node.second_local = lan_address(2, 1);
     assert_int_equal(server_of(1, lan_address(1, 104)).value, lan_address(1, 1).value);
     assert_int_equal(server_of(2, lan_address(2, 100)).value, lan_address(2, 1).value);
@@ -130,7 +118,6 @@ TEST(rule_28_the_service_address_is_for_the_clients_of_its_subnet)
 {
     struct network *lan = &node.lan.networks[0];
 
-    form_cluster();
     lan->server_id_mode = SERVER_ID_SHARED;
     lan->service_address = lan_address(1, 7);
     assert_int_equal(one_node_apply_settings(&node), 0);

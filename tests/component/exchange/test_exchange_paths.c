@@ -286,6 +286,8 @@ TEST(rule_55_a_lease_that_has_ended_since_is_no_answer_to_a_retransmission)
         .kind = COMMAND_RELEASE,
         .release = { .address = bind.address,
                     .client_key = bind.client_key,
+                    .hw_type = bind.hw_type,
+                    .hw_address = bind.hw_address,
                     .received_at = node.cluster_time },
     };
 

@@ -12,16 +12,11 @@ static const struct ip4 id1 = { 0xc0a80101 }; /* this node's */
 /* 192.168.1.10 is that of port p7, and there is no other address. */
 static int setup(void **state)
 {
-    const struct command c = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
     struct reservation *r = &node.lan.reservations[0];
 
     if (exchange_case_setup(state) != 0) {
         return -1;
     }
-    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
     r->hw_type = 0;
     r->hw_address = (struct bytes){ 0 };
     r->circuit_id = bytes_of_text("p7");

@@ -186,8 +186,6 @@ static void assert_bound_by(struct client_message msg, struct ip4 address)
 
 TEST(rule_53_the_host_that_a_probe_has_found_gets_its_address)
 {
-    machine_form(LEVEL_HIGHEST);
-
     const struct ip4 renewed = find_host(1), rebooted = find_host(2), discovered = find_host(3);
     struct client_message msg = { .type = MESSAGE_REQUEST, .client = 4, .wanted = rebooted };
 
@@ -204,7 +202,6 @@ TEST(rule_53_the_host_that_a_probe_has_found_gets_its_address)
 
 TEST(rule_53_a_client_that_has_declined_an_offer_is_not_the_host_on_it)
 {
-    machine_form(LEVEL_HIGHEST);
     (void)discover(1);
 
     const struct ip4 offered = node.probes[0]->address;
@@ -435,15 +432,9 @@ static void recover(void)
 /* Gives client 1 a lease, and recovers the node. Returns the address. */
 static struct ip4 recover_without_detection(void)
 {
-    const struct command first = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 5, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
-
     node.lan.subnets[0].conflict_detection = CONFLICT_DETECTION_NO;
     node.lan.subnets[1].conflict_detection = CONFLICT_DETECTION_NO;
     assert_int_equal(one_node_apply_settings(&node), 0);
-    (void)one_node_apply(&node, first);
 
     const struct ip4 address = client_get_lease(&node, 1);
 

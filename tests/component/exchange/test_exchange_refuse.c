@@ -9,6 +9,7 @@ static const struct ip4 id1 = { 0xc0a80101 }; /* this node's */
 static const struct ip4 id2 = { 0xc0a80102 }; /* a peer's */
 static const uint8_t client1[] = { 1, 2, 0, 0, 0, 0, 1 };
 
+/* As with a real client, the MAC address is the six bytes after the first of @client_key. */
 static void bind_by_peer(struct ip4 address, struct bytes client_key)
 {
     struct command c = { .kind = COMMAND_BIND };
@@ -16,6 +17,7 @@ static void bind_by_peer(struct ip4 address, struct bytes client_key)
     c.bind.address = address;
     c.bind.client_key = client_key;
     c.bind.hw_type = 1;
+    c.bind.hw_address = bytes_of(client_key.at + 1, 6);
     c.bind.lease.value = 600;
     c.bind.hold.value = 900;
     c.bind.server_id = id2;
@@ -31,6 +33,8 @@ static void catch_up(struct ip4 address)
     one_node_wait(&node, 1);
     c.release.address = address;
     c.release.client_key = bytes_of_text("another");
+    c.release.hw_type = 1;
+    c.release.hw_address = bytes_of_text("nother");
     c.release.server_id = id2;
     c.release.received_at = node.cluster_time;
     assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);

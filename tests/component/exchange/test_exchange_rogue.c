@@ -20,13 +20,8 @@ static uint64_t begun, ended;
 static int setup(void **state)
 {
     int r = exchange_case_setup(state);
-    const struct command one = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
 
     if (r == 0) {
-        (void)one_node_apply(&node, one);
         exchanges_tick(node.exchanges);
     }
     begun = event_counts()[EVENT_ROGUE_SERVER];

@@ -12,7 +12,7 @@ static const struct hardware of_repeater = {
 
 static int setup(void **state)
 {
-    int r = machine_setup(state);
+    int r = exchange_case_setup(state);
 
     node.lan.subnets[0].conflict_detection = CONFLICT_DETECTION_NO;
     return r == 0 ? one_node_apply_settings(&node) : r;
@@ -136,7 +136,7 @@ TEST(rule_62_of_two_clients_behind_a_repeater_that_ask_together_one_gets_the_add
 
 TEST(below_level_5_the_log_takes_both_for_one_client)
 {
-    machine_form(4);
+    exchange_case_reopen_at(4);
     assert_int_equal(answer_to_the_second_of_two_that_ask_together(), MESSAGE_ACK);
 }
 

@@ -389,7 +389,7 @@ TEST(rule_152_without_pings_only_a_limit_of_one_gives_a_circuit_to_the_next_rout
 
 TEST(below_level_5_a_node_probes_before_it_proposes_what_the_log_hands_over_blindly)
 {
-    machine_form(4);
+    exchange_case_reopen_at(4);
     site6_apply(&node, RESERVED(BY_MAC));
     (void)site6_obtain(&node, 1);
     assert_string_not_equal(later(MSG6(REQUEST, 2, .mac = 1, .na = ""), &unseen).address, HOST);
@@ -398,7 +398,7 @@ TEST(below_level_5_a_node_probes_before_it_proposes_what_the_log_hands_over_blin
 
 TEST(below_level_5_nothing_else_is_handed_over)
 {
-    machine_form(4);
+    exchange_case_reopen_at(4);
     site6_apply(&node, RESERVED(BY_LINE));
     (void)later(MSG6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
     assert_string_not_equal(later(MSG6(REQUEST, 2, ON_LINE, .pd = ""), NULL).prefix, PREFIX);
