@@ -2,6 +2,7 @@
 """Keeps what a release stores, for tests/release: release.py LEASEHOLD FOLDER
 
 A cluster of three nodes gets every kind of row, and every key of the settings. Its folders are kept, and a backup.
+So are the folders of what most users have: a pair from the set-up, of which one node has served alone.
 """
 import json
 import os
@@ -17,10 +18,12 @@ from conftest import ROOT
 import faults
 import stored
 from dhcp6 import ADDR_REG_INFORM, IA_ADDRESS, fqdn, ia_na, ia_pd, packed
-from lab import Lab, run, wait_for
+from lab import PATIENCE_S, Lab, run, wait_for
+from pair import have_stock
 from rawclient import RELEASE, RawClient
 from rawclient6 import Cable, Client6, Relay6
 from squatters import offer_of, squat
+from usual import UsualLab
 
 ENDS = {"released", "expired", "revoked", "declined", "conflict"}
 MOMENTS = {"rejoin"}  # tables whose rows are gone in a moment
@@ -133,6 +136,11 @@ def clocks_are_set(lab):
     assert wait_for(lambda: all(node.sql("select 1 from wall") for node in lab.nodes.values()))
 
 
+def add_owner(node):
+    subprocess.run([node.program, "account", "add", "owner", "--role", "admin", "--socket", node.socket],
+                   input=f"{stored.PASSWORD}\n", text=True, check=True)
+
+
 def operators_come(lab, addresses):
     node, other, _ = lab.nodes.values()
     now_ms = int(time.time() * 1000)
@@ -144,8 +152,7 @@ def operators_come(lab, addresses):
         f.write(settings().replace("exclude: [192.168.77.150]", "exclude: [192.168.77.150, 192.168.77.151]"))
     for line in COMMANDS.splitlines():
         other.ctl(*shlex.split(line.format(*addresses, folder=lab.folder)))
-    subprocess.run([lab.leasehold, "account", "add", "owner", "--role", "admin", "--socket", other.socket],
-                   input="correct horse battery\n", text=True, check=True)
+    add_owner(other)
     index = other.status()["applied_index"]
     assert wait_for(lambda: {kind for (kind,) in node.sql("select kind from events")} >= ENDS)
     assert wait_for(lambda: all(n.sql("select applied_index from cluster")[0][0] >= index for n in lab.nodes.values()))
@@ -170,7 +177,24 @@ def missing(lab):
                 if not re.search(rf"\b{key}:", settings()))
 
 
-def main(leasehold, folder):
+def keep_pair(leasehold, folder):
+    with UsualLab(leasehold, 2) as lab:
+        first, second = lab.nodes.values()
+        lab.start()
+        add_owner(first)
+        first.ctl("reservation", "add", "192.168.77.20", "--hw-address", stored.RESERVED.hex(":"), "--comment", "Принтер")
+        first.ctl("notify", "add", "desk", "webhook=http://127.0.0.1:9/desk")
+        desk = lab.add_client("desk", "02:00:00:00:00:aa")
+        assert all(RawClient(lab, desk, mac=mac).obtain() for mac in (stored.RESERVED, stored.KNOWN))
+        assert have_stock(lab, 11)
+        lab.settle()
+        assert first.stop() == 0
+        assert RawClient(lab, desk, mac=stored.LENT).obtain(PATIENCE_S)
+        assert second.stop() == 0
+        stored.store(lab, os.path.join(folder, "pair.tar.xz"))
+
+
+def keep_cluster(leasehold, folder):
     with Lab(leasehold, families="46") as lab:
         for node in lab.nodes.values():
             faults.make_skewable(lab, node)
@@ -190,4 +214,5 @@ def main(leasehold, folder):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    keep_cluster(*sys.argv[1:])
+    keep_pair(*sys.argv[1:])

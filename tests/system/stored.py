@@ -15,6 +15,9 @@ from conftest import ROOT
 from lab import run
 
 RELEASES = os.path.join(ROOT, "tests/released")
+# The hosts of the stored pair, by their MAC addresses. The last one came while the first node was off.
+RESERVED, KNOWN, LENT = (bytes([2, 0, 0, 0, 7, number]) for number in (1, 2, 3))
+PASSWORD = "correct horse battery"
 PLACE = "@LAB@"  # in node.yaml, for the folder of the lab
 # What is of a moment, or of a program, and not of what was stored.
 PASSING = {"cluster": {"applied_index", "term", "cluster_time", "cluster_time_ms", "digest"}, "nodes": {"feature_level"},
@@ -30,9 +33,12 @@ def releases():
     return sorted(entry.name for entry in os.scandir(RELEASES) if entry.is_dir())
 
 
+def pairs():
+    return sorted(glob.glob(f"{RELEASES}/*/pair.tar.xz"))
+
+
 def _rewrite(lab, before, after):
-    for node in lab.nodes.values():
-        path = os.path.join(node.folder, "node.yaml")
+    for path in glob.glob(f"{lab.folder}/node*/node.yaml"):  # that of the set-up is in `data`, and names no folder of the lab
         with open(path) as f:
             text = f.read()
         with open(path, "w") as f:
@@ -45,7 +51,7 @@ def store(lab, archive):
         run("cp", "--sparse=always", segment, f"{segment}.short")
         os.replace(f"{segment}.short", segment)
     _rewrite(lab, lab.folder, PLACE)
-    names = ["pki", *(f"node{number}/{name}" for number in lab.nodes for name in ("node.yaml", "data"))]
+    names = [name for pattern in ("pki", "node*/node.yaml", "node*/data") for name in sorted(glob.glob(pattern, root_dir=lab.folder))]
     run("tar", "-C", lab.folder, "--sparse", "--owner=0", "--group=0", "-cJf", archive, *names)
     _rewrite(lab, PLACE, lab.folder)
 

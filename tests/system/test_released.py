@@ -5,7 +5,7 @@ more, or the release's own.
 
 Three nodes of the old version start on the recorded directories, and are upgraded one by one under load. The last node
 rebuilds its database from the old log. The nodes' clocks continue from the time of the release, so leases and
-certificates are valid.
+certificates are valid. A pair from the set-up is upgraded likewise.
 """
 import glob
 import json
@@ -16,11 +16,13 @@ import shutil
 import pytest
 
 import stored
-from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash, offline_ca_lab
-from lab import run, wait_for
-from load import check, load_on
+from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash, offline_ca_lab, usual_lab
+from lab import PATIENCE_S, run, wait_for
+from load import all_go_on, asking, check, load_on
+from pair import cut_power, have_stock, is_recorded
 from rawclient import DISCOVER, OFFER, RawClient
-from versions import OLDER, restart
+from sign_in import session, status_of
+from versions import HIGHEST, OLDER, restart
 
 WEEK = 7 * 86400
 KNOWN = "02:00:00:00:01:00"  # a client that has a lease
@@ -126,3 +128,37 @@ def test_one_node_alone_takes_up_the_backup_of_all(release):
         assert client.obtain().yiaddr == address
         client.close()
         no_crash(lab)
+
+
+@pytest.mark.parametrize("archive", stored.pairs(), ids=lambda path: os.path.basename(os.path.dirname(path)))
+def test_a_pair_from_the_set_up_keeps_what_one_node_gave_alone_and_serves_alone_again(archive):
+    with usual_lab(2) as lab:
+        first, second = lab.nodes.values()
+        stored.bring_back(lab, archive)
+        before = stored.views(second)
+        first.program, first.environment["OLDER_LEVEL"] = OLDER, str(first.sql("select max(feature_level) from nodes")[0][0])
+        for node in first, second:
+            node.start()
+        lab.wait_until_serving()
+        lent = f"select address from active_leases where hw_address = '{stored.LENT.hex(':')}'"
+        assert wait_for(lambda: first.sql(lent)), "only the second node's file of loans had it"
+        of_people = {view: before[view] for view in ("leases", "reservations", "settings", "events")}
+        assert not list(stored.lost(of_people, second, changing=("held_until", "held_until_ms")))
+        had = dict(second.sql("select hw_address, address from active_leases"))
+        assert had[stored.RESERVED.hex(":")] == "192.168.77.20" and len(had) == 3
+
+        desk = lab.add_client("desk", "02:00:00:00:dd:33")
+        with asking(lab, desk) as loads:
+            restart(lab, first, LEASEHOLD)
+            second.wait_until(lambda status: status.get("feature_level_possible") == HIGHEST)
+            second.ctl("upgrade", "finish")
+            assert all_go_on(loads)
+        assert is_recorded(first, [load.client for load in loads]) and have_stock(lab, 5)
+        assert status_of(first, session(first, name="owner", password=stored.PASSWORD)) == 200
+        assert "desk" in first.ctl("notify", "list")
+
+        cut_power(lab)
+        second.start()
+        for mac in stored.RESERVED, stored.KNOWN, stored.LENT:
+            assert RawClient(lab, desk, mac=mac).obtain(6 * PATIENCE_S).yiaddr == had[mac.hex(":")]
+        no_crash(lab, killed=(1,))
