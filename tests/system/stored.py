@@ -51,7 +51,8 @@ def store(lab, archive):
         run("cp", "--sparse=always", segment, f"{segment}.short")
         os.replace(f"{segment}.short", segment)
     _rewrite(lab, lab.folder, PLACE)
-    names = [name for pattern in ("pki", "node*/node.yaml", "node*/data") for name in sorted(glob.glob(pattern, root_dir=lab.folder))]
+    kept = "pki", "node*/node.yaml", "node*/data"
+    names = [name for pattern in kept for name in sorted(glob.glob(pattern, root_dir=lab.folder))]
     run("tar", "-C", lab.folder, "--sparse", "--owner=0", "--group=0", "-cJf", archive, *names)
     _rewrite(lab, PLACE, lab.folder)
 
