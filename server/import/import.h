@@ -22,9 +22,10 @@ struct import_options {
     const char *charset;    /* of text that is not valid UTF-8; see import_plan() */
     const char *const *map; /* --map: "THEIRS=OURS", server and network names */
     unsigned n_map;
-    bool *map_used;     /* n_map flags, set for each --map entry that was used; may be NULL */
-    struct instant now; /* base of relative times like "in 5 minutes" */
-    bool is_for_hosts;  /* import reservations only, without classes */
+    bool *map_used;        /* n_map flags, set for each --map entry that was used; may be NULL */
+    struct instant now;    /* base of relative times like "in 5 minutes" */
+    bool is_for_hosts;     /* import reservations only, without classes */
+    bool is_second_router; /* RouterOS: its static leases go into the plan of the first export */
     struct import_extra_file
         extra_files[IMPORT_EXTRA_FILES_MAX]; /* further files, if the format takes several */
     const char *why_no_names;                /* why DNS names are not imported; NULL: they are */

@@ -30,7 +30,7 @@ classes:
 - name: yealink
   match: {vendor-class: {contains: yealink}, network: lan}
   options:
-    option-66: 0xc0a80507
+    option-66: "0xc0a80507"
 - name: others-of-lan
   match: {not: {class: yealink}}
 === the name servers of the router are those of its clients
@@ -293,6 +293,8 @@ add address=10.7.0.0/24 dns-none=yes gateway=10.7.0.1
 add address=10.8.0.0/24 dns-none=yes gateway=10.8.0.1
 --- told
 5 changed: the file names no version, but has disabled=no as RouterOS 6 writes it: so servers without that are disabled, and the defaults are lease-time=10m and authoritative=after-2sec-delay
+6 left out: a server that is disabled: version 6 says disabled=no of the others
+9 left out: the network 10.8.0.0/24, in which no running server has a pool or a lease
 --- made
 networks:
 - name: lan
@@ -435,11 +437,11 @@ networks:
     - {range: 10.7.0.50-10.7.0.59, classes: [phone, door]}
 classes:
 - name: bios
-  match: {option: {client-system: 0x0000}, network: lan}
+  match: {option: {client-system: "0x0000"}, network: lan}
   options:
     boot-file-name: undionly.kpxe
 - name: uefi
-  match: {option: {client-system: 0x0007}, network: lan}
+  match: {option: {client-system: "0x0007"}, network: lan}
   options:
     boot-file-name: ipxe.efi
 - name: phone
@@ -489,6 +491,8 @@ add address=10.7.0.21 mac-address=02:00:00:00:00:02 server=s2
 add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1
 add address=10.7.0.96/27 boot-file-name=hall.img dns-server=10.7.0.1 gateway=10.7.0.1 netmask=24 next-server=10.7.0.4
 --- told
+5 left out: a server that is disabled
+8 left out: a static lease whose server does not run
 --- made
 networks:
 - name: s1
@@ -601,6 +605,8 @@ add address=10.7.0.0/24 dns-none=yes gateway=10.7.0.1
 add address=10.8.0.0/24 dns-none=yes gateway=10.8.0.1
 add address=10.9.0.0/24 dns-none=yes gateway=10.9.0.1
 --- told
+14 left out: the network 10.9.0.0/24, in which no running server has a pool or a lease
+10 left out: a static lease that is disabled
 --- made
 networks:
 - name: lan
@@ -898,7 +904,7 @@ networks:
     - {range: 10.7.0.5, classes: [client-13]}
 classes:
 - name: client-13
-  match: {option: {dhcp-client-identifier: 0x01020304}, hw-address-prefix: "02:00:00:00:00:01"}
+  match: {option: {dhcp-client-identifier: "0x01020304"}, hw-address-prefix: "02:00:00:00:00:01"}
 === a DHCPv6 server joins the network on its interface, with pools, options and bindings
 # 2026-03-01 10:00:00 by RouterOS 7.20
 /ip pool

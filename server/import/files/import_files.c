@@ -342,7 +342,8 @@ static int take_router(
     struct sorting *s, struct import_file *file, const struct import_format *format)
 {
     const struct import_options options = { .charset = s->set->charset.name,
-                                            .now = s->options.now };
+                                            .now = s->options.now,
+                                            .is_second_router = true };
 
     file->role = IMPORT_ROUTER;
     return import_plan(format, file->text, &options, &file->router);

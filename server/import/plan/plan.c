@@ -209,6 +209,15 @@ void plan_set_minor(struct plan *p)
     }
 }
 
+void plan_set_idle(struct plan *p)
+{
+    p = main_plan(p);
+    p->n_idle++;
+    if (p->latest_note != NULL) {
+        p->latest_note->is_idle = true;
+    }
+}
+
 const char plan_lost_names[] =
     "the old server put the names of clients into DNS: write names with their zone "
     "(NAMES.md)";

@@ -49,6 +49,7 @@ struct plan_note {
     const char *advice;       /* for the command line, where flags can be named; or NULL */
     const char *static_lease; /* the one that it is about, as in plan.static_leases; or NULL */
     const struct plan_lease *bound;     /* the lease of that one's client; or NULL */
+    bool is_idle;                       /* see plan_set_idle() */
     bool is_minor;                      /* see plan_set_minor() */
     bool is_of_router;                  /* about the router's own work, which no client notices */
     uint16_t missing[PLAN_MISSING_MAX]; /* codes of the options not imported; 0: none */
@@ -344,6 +345,7 @@ struct plan {
     struct plan_note *notes, *last_note;
     const char *file; /* the file being read, for notes; NULL: the first file */
     unsigned n_notes[PLAN_NOTE_KINDS];
+    unsigned n_idle; /* of those that are left out; see plan_set_idle() */
 };
 
 int plan_new(struct plan **ret_plan); /* 0 or ERR_NOMEM */
@@ -384,6 +386,10 @@ __attribute__((format(printf, 2, 3))) void plan_advise(struct plan *p, const cha
 /* Marks the last note as one for the report alone: clients get what they got, or the set-up asks
  * about it. The set-up warns of all others. */
 void plan_set_minor(struct plan *p);
+
+/* Marks the last note as one about something that the old server gave to no client either. It is a
+ * loss for the owner, but no difference for clients. */
+void plan_set_idle(struct plan *p);
 
 /* Says that @file begins at the line @first of the current text, behind all earlier pieces. */
 void plan_add_piece(struct plan *p, unsigned first, const char *file);

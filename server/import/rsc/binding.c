@@ -57,11 +57,7 @@ static bool read_binding(
     (void)rsc_value(c, "prefix-pool");
     (void)rsc_value(c, "iaid");
     if (!rsc_is_in_force(in, c)) {
-        plan_note(
-            in->plan,
-            PLAN_UNRELATED,
-            c->line,
-            "a binding that is disabled, or whose server does not run");
+        rsc_note_idle_lease(in, c);
         return false;
     }
     if (address == NULL || duid == NULL || !prefix6_parse_short(address, ret_leased)) {

@@ -191,17 +191,12 @@ static void block(struct rsc_import *in, const struct rsc_command *c)
 
 static bool is_left_out(struct rsc_import *in, const struct rsc_command *c)
 {
-    if (rsc_is_yes(c, "disabled") || rsc_is_yes(c, "dynamic")) {
-        plan_note(
-            in->plan,
-            PLAN_UNRELATED,
-            c->line,
-            "a lease that is %s",
-            rsc_is_yes(c, "disabled") ? "disabled" : "dynamic");
+    if (rsc_is_yes(c, "dynamic")) {
+        plan_note(in->plan, PLAN_UNRELATED, c->line, "a lease that is dynamic");
         return true;
     }
     if (!rsc_is_in_force(in, c)) {
-        plan_note(in->plan, PLAN_UNRELATED, c->line, "a lease of a server that does not run");
+        rsc_note_idle_lease(in, c);
         return true;
     }
     if (rsc_is_yes(c, "block-access")) {

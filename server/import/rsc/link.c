@@ -39,18 +39,18 @@ struct plan_network *rsc_network_at(struct rsc_import *in, struct ip4 address)
 
 static void add_local_links(struct rsc_import *in)
 {
-    struct name_index servers = { .n = 0 };
+    struct name_index *servers = &in->servers_by_interface;
 
     for (struct rsc_record *s = in->servers; s != NULL; s = s->next) {
         const char *interface = interface_of(in, s);
 
-        if (interface != NULL && name_index_find(&servers, interface) == NULL) {
-            name_index_put(&servers, &in->plan->arena, interface, s);
+        if (interface != NULL && name_index_find(servers, interface) == NULL) {
+            name_index_put(servers, &in->plan->arena, interface, s);
         }
     }
     for (struct rsc_record *a = in->addresses; a != NULL; a = a->next) {
         const char *interface = rsc_link_of(in, a);
-        struct rsc_record *s = interface == NULL ? NULL : name_index_find(&servers, interface);
+        struct rsc_record *s = interface == NULL ? NULL : name_index_find(servers, interface);
 
         if (s != NULL) {
             name_index_put(&in->addressed, &in->plan->arena, interface, a);

@@ -523,11 +523,15 @@ void rsc_note_unused_networks(struct rsc_import *in)
         if (!rsc_prefix_of(n, &prefix)) {
             plan_note(in->plan, PLAN_PROBLEM, n->command.line, "the network has no address/length");
         } else if (in->servers != NULL && plan_subnet_of(in->plan, prefix.network) == NULL) {
-            plan_note(
-                in->plan,
-                PLAN_UNRELATED,
-                n->command.line,
-                "a network that no pool of a server lies in");
+            if (!in->options->is_for_hosts) {
+                rsc_note_idle(
+                    in,
+                    &n->command,
+                    plan_text(
+                        in->plan,
+                        "the network %s, in which no running server has a pool or a lease",
+                        rsc_text(in, &n->command, "address")));
+            }
             rsc_mark_read(&n->command);
         }
     }

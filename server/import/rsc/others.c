@@ -146,6 +146,14 @@ static bool is_new(struct rsc_import *in, const struct rsc_record *lease)
     return rival == NULL;
 }
 
+/* A lease that applies on the first router is not lost. */
+static void note_idle(struct rsc_import *in, const struct rsc_record *lease)
+{
+    if (name_index_find(&in->known_leases, identity_of(in, lease)) == NULL) {
+        rsc_note_idle_lease(in, &lease->command);
+    }
+}
+
 static struct rsc_record **end_of(struct rsc_record **list)
 {
     while (*list != NULL) {
@@ -167,7 +175,9 @@ static void add_leases(
         struct rsc_record *lease = list;
 
         list = lease->next;
-        if (applies(in, other, &lease->command) && is_new(in, lease)) {
+        if (!applies(in, other, &lease->command)) {
+            note_idle(in, lease);
+        } else if (is_new(in, lease)) {
             translate_server(in, other, lease);
             lease->next = NULL;
             *end = lease;

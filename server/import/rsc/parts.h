@@ -63,6 +63,7 @@ struct rsc_import {
     struct name_index shared_ports;         /* relay agent ids that several leases have */
     struct name_index networks6;            /* networks of the IPv6 plan, by server name */
     struct name_index servers_by_name;      /* to records */
+    struct name_index servers_by_interface; /* those that run, and serve no relay */
     struct prefix_index networks_by_prefix; /* to records */
 };
 
@@ -105,6 +106,10 @@ bool rsc_is_dangling(const char *name);
 /* Returns true if a lease, binding or matcher is enabled, and its server is not known to be out of
  * service. */
 bool rsc_is_in_force(struct rsc_import *in, const struct rsc_command *c);
+
+/* Reports a network or static lease that is left out, because the router gives it to no client. */
+void rsc_note_idle(struct rsc_import *in, const struct rsc_command *c, const char *what);
+void rsc_note_idle_lease(struct rsc_import *in, const struct rsc_command *c);
 
 /* Returns the interface of the /ip address @a, or its bridge if that is a port; or NULL. */
 const char *rsc_link_of(struct rsc_import *in, const struct rsc_record *a);

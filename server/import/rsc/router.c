@@ -125,13 +125,17 @@ static const char *why_down(struct rsc_import *in, const char *interface)
     return NULL;
 }
 
-/* Returns the working bridge that has @interface as a port, or NULL. */
+/* Returns the working bridge that has @interface as a port, or NULL. A port whose own DHCP server
+ * runs is a link by itself: where the router cannot run such a server, the export says so. */
 static const char *bridge_of(struct rsc_import *in, const char *interface)
 {
     const struct rsc_record *port = name_index_find(&in->bridge_ports, interface);
     const char *bridge = port == NULL ? NULL : rsc_text(in, &port->command, "bridge");
 
-    return why_down(in, bridge) == NULL ? bridge : NULL;
+    return why_down(in, bridge) == NULL &&
+                   name_index_find(&in->servers_by_interface, interface) == NULL
+               ? bridge
+               : NULL;
 }
 
 void rsc_drop_invalid_addresses(struct rsc_import *in, struct rsc_record **list)
@@ -149,13 +153,7 @@ const char *rsc_why_invalid(struct rsc_import *in, const struct rsc_command *ser
 {
     const char *interface = rsc_text(in, server, "interface");
 
-    if (server->why_invalid != NULL) {
-        return server->why_invalid;
-    }
-    if (interface != NULL && !rsc_is_ipv6(server) && bridge_of(in, interface) != NULL) {
-        return "its interface is a port of a bridge";
-    }
-    return why_down(in, interface);
+    return server->why_invalid != NULL ? server->why_invalid : why_down(in, interface);
 }
 
 bool rsc_is_disabled(const struct rsc_import *in, const struct rsc_command *server)
@@ -178,6 +176,28 @@ bool rsc_is_in_force(struct rsc_import *in, const struct rsc_command *c)
     }
     return server == NULL ? !rsc_is_dangling(rsc_text(in, c, "server"))
                           : rsc_runs(in, &server->command);
+}
+
+void rsc_note_idle(struct rsc_import *in, const struct rsc_command *c, const char *what)
+{
+    if (in->options->is_second_router) {
+        plan_note(in->plan, PLAN_UNRELATED, c->line, "%s", what); /* see rsc_add_other() */
+        return;
+    }
+    plan_note(in->plan, PLAN_LEFT_OUT, c->line, "%s", what);
+    plan_set_idle(in->plan);
+}
+
+void rsc_note_idle_lease(struct rsc_import *in, const struct rsc_command *c)
+{
+    rsc_note_idle(
+        in,
+        c,
+        plan_text(
+            in->plan,
+            "a static %s %s",
+            rsc_is_ipv6(c) ? "binding" : "lease",
+            rsc_is_yes(c, "disabled") ? "that is disabled" : "whose server does not run"));
 }
 
 const char *rsc_link_of(struct rsc_import *in, const struct rsc_record *a)

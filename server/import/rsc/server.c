@@ -294,21 +294,16 @@ bool rsc_skip_server(struct rsc_import *in, const struct rsc_command *c)
     const char *why = rsc_why_invalid(in, c);
 
     if (rsc_is_disabled(in, c)) {
-        plan_note(
-            in->plan,
-            PLAN_UNRELATED,
-            c->line,
-            "a server that is disabled%s",
-            !rsc_is_yes(c, "disabled") ? ": version 6 says disabled=no of the others" : "");
+        rsc_note_idle(
+            in,
+            c,
+            rsc_is_yes(c, "disabled")
+                ? "a server that is disabled"
+                : "a server that is disabled: version 6 says disabled=no of the others");
         return true;
     }
     if (why != NULL) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            c->line,
-            "a server that does not run is skipped with its leases: %s",
-            why);
+        rsc_note_idle(in, c, plan_text(in->plan, "a server that does not run: %s", why));
     }
     return why != NULL;
 }

@@ -95,7 +95,7 @@ TEST(what_routeros_has_alone_is_told_line_by_line)
 
     assert_true(plan_case_has(plan, PLAN_UNRELATED, 5, "not about DHCP"));
     assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 15, "delay-threshold=10s"));
-    assert_true(plan_case_has(plan, PLAN_UNRELATED, 30, "disabled"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 30, "disabled"));
     assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 38, "rate-limit"));
     assert_true(plan_case_has(plan, PLAN_CHANGED, 39, "blocked"));
     plan = plan_free(plan);

@@ -83,7 +83,7 @@ TEST(a_lease_of_a_port_is_for_any_device_unless_the_port_has_several)
     import(LEASE "address=10.0.1.5 agent-circuit-id=0001");
     assert_true(has("circuit-id") && !has("hw-address"));
     import(LEASE "address=10.0.1.5 agent-circuit-id=0x0001");
-    assert_true(has("circuit-id: 0x0001,"));
+    assert_true(has("circuit-id: \"0x0001\","));
     import(LEASE "address=10.0.1.5 agent-remote-id=0001\n"
                  "add mac-address=02:00:00:00:00:02 address=10.0.1.6 agent-remote-id=0001");
     assert_true(has("00:00:01") && has("00:00:02"));
@@ -116,7 +116,26 @@ TEST(what_does_not_run_does_not_count)
            "address=10.0.1.6 server=*3\n" MATCHER "code=60 value=x server=b");
     assert_owner(1, "lan");
     assert_false(has("reservations") || has("classes"));
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 7, "its interface is disabled"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 7, "its interface is disabled"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 9, "lease whose server does not run"));
+}
+
+TEST(a_network_or_static_lease_that_is_left_out_counts_as_a_loss)
+{
+    import(LEASE "address=10.0.1.5 disabled=yes\n"
+                 "/ip dhcp-server network add address=10.9.0.0/24");
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 1, "lease that is disabled"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 2, "10.9.0.0/24"));
+}
+
+TEST(a_server_on_a_bridge_port_runs_unless_the_export_says_otherwise)
+{
+    import(GUEST "/interface bridge port add bridge=bridge interface=vlan2\n"
+                 "/ip address add address=10.0.2.1/24 interface=vlan2\n" LEASE
+                 "address=10.0.2.77 server=guest");
+    assert_owner(1, "lan");
+    assert_owner(2, "guest");
+    assert_true(has("10.0.2.77"));
 }
 
 TEST(a_server_without_a_pool_has_the_subnet_of_its_relay)
@@ -229,7 +248,7 @@ TEST(a_dhcpv6_server_is_read_by_the_same_rules)
     import(SERVER6 "interface=*4\n"
                    "binding add address=2001:db8::/56 duid=0x00030001020000000001 server=six");
     assert_false(has("2001:db8"));
-    assert_int_equal(plan->n_notes[PLAN_LEFT_OUT], 0);
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 4, "binding whose server does not run"));
     import(SERVER6 "interface=bridge ignore-ia-na-bindings=yes\n"
                    "/ppp profile add remote-ipv6-prefix-pool=pd");
     assert_true(has("2001:db8::/48") && !has("2001:db8:1:"));
@@ -316,7 +335,7 @@ TEST(a_server_does_not_run_without_an_address)
     assert_owner(1, "lan");
     assert_false(has("reservations"));
     import(GUEST GUEST_ADDRESS "disabled=yes");
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 2, "has no address") && !has("guest"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 2, "has no address") && !has("guest"));
     import(GUEST GUEST_ADDRESS "disabled=yes\n/ip dhcp-client add interface=vlan2");
     assert_owner(2, "guest");
     import(GUEST GUEST_ADDRESS "\n/interface vrrp add name=vlan2 interface=*7");
@@ -397,6 +416,8 @@ int main(void)
         cmocka_unit_test(a_matcher_without_a_pool_or_options_turns_clients_away),
         cmocka_unit_test(a_matcher_of_an_unknown_server_is_for_nobody),
         cmocka_unit_test(a_second_value_of_an_option_is_reported),
+        cmocka_unit_test(a_network_or_static_lease_that_is_left_out_counts_as_a_loss),
+        cmocka_unit_test(a_server_on_a_bridge_port_runs_unless_the_export_says_otherwise),
     };
 
     return cmocka_run_group_tests_name("routeros", tests, NULL, tear_down);

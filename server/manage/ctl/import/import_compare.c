@@ -98,7 +98,7 @@ static int compare(
     if (compare_settings(old, settings->encoded, &result) != 0) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
-    n_lost = old->n_notes[PLAN_LEFT_OUT] + old->n_notes[PLAN_PROBLEM];
+    n_lost = old->n_notes[PLAN_LEFT_OUT] - old->n_idle + old->n_notes[PLAN_PROBLEM];
     import_notes_print_losses(old, set->name, true);
     exit = format == TABLE_JSON ? print_json(&result, old, result.n + n_lost == 0)
                                 : print_table(&result, format);

@@ -79,7 +79,7 @@ static bool affects_clients(const struct plan *p)
 {
     for (const struct plan_note *n = p == NULL ? NULL : p->notes; n != NULL; n = n->next) {
         if (n->kind == PLAN_PROBLEM ||
-            (n->kind == PLAN_LEFT_OUT && !n->is_minor && !n->is_of_router)) {
+            (n->kind == PLAN_LEFT_OUT && !n->is_minor && !n->is_of_router && !n->is_idle)) {
             return true;
         }
     }
