@@ -43,6 +43,7 @@ add_library(config STATIC
   walk.c
   walk_read.c
   yaml_error.c
+  yaml_expand.c
   yaml_json.c
   yaml_out.c
   yaml_pairs.c

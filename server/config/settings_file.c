@@ -354,7 +354,7 @@ void settings_write_quorum_keys(struct yaml_out *y, bool may_be_pair, bool pair_
     yaml_out_pair(y, "without-quorum", "serve");
     yaml_out_pair(y, "spare", needs_night ? "10" : "5");
     yaml_out_pair(y, "headroom", needs_night ? SETTINGS_NIGHT_HEADROOM : NULL);
-    yaml_out_pair(y, "pair-serves-alone", pair_serves_alone ? "yes" : NULL);
+    yaml_out_switch(y, "pair-serves-alone", pair_serves_alone ? "yes" : NULL);
 }
 
 struct settings_file *settings_file_free(struct settings_file *f)

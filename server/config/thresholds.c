@@ -91,6 +91,7 @@ char *thresholds_renumber(
 
     const int networks = yaml_splice_find(y, YAML_SPLICE_ROOT, "networks");
 
+    yaml_splice_allow_shared(y); /* a node has the same new number in every network */
     for (unsigned i = 0; i <= s->n_networks; i++) {
         const int scope = i < s->n_networks ? yaml_splice_item(y, networks, i) : YAML_SPLICE_ROOT;
         const int written = yaml_splice_find(y, scope, "delay-threshold"); /* 0: inherited */

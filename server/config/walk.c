@@ -15,8 +15,8 @@
 /*
  * One run must report every error with line, column and a suggestion, and untrusted input needs
  * limits on nesting, aliases and size. So this is built on libyaml, and not on libcyaml, which
- * stops at the first error and follows aliases. The descriptions of the keys are apart from the
- * parser's tables, in keys.def, because the manual needs them in another order.
+ * stops at the first error and follows aliases without a limit. The descriptions of the keys are
+ * apart from the parser's tables, in keys.def, because the manual needs them in another order.
  */
 
 enum { QUOTE_MAX = 64 };

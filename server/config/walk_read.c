@@ -153,6 +153,8 @@ static const struct word *find_word(
 {
     char all[WORDS_TEXT_MAX];
 
+    /* Programs that rewrite YAML turn "no" into "false", and "yes" into "true". */
+    text = strcmp(text, "true") == 0 ? "yes" : strcmp(text, "false") == 0 ? "no" : text;
     for (const struct word *word = words; word->name != NULL; word++) {
         if (strcmp(text, word->name) == 0) {
             return word;
@@ -167,17 +169,7 @@ WALK_READER(walk_read_word)
     const struct word *words = f->detail;
     char all[WORDS_TEXT_MAX];
     const char *text = walk_text(w, value, list_words(words, all));
-
-    /* Programs that rewrite YAML turn "no" into "false", and "yes" into "true". */
-    if (text != NULL && strcmp(text, "true") == 0 && words[1].name != NULL &&
-        strcmp(words[1].name, "yes") == 0) {
-        text = "yes";
-    }
-
-    bool is_no = strcmp(words[0].name, "no") == 0 && walk_is_no(value);
-    const struct word *word = is_no          ? words
-                              : text == NULL ? NULL
-                                             : find_word(w, value, text, words);
+    const struct word *word = text == NULL ? NULL : find_word(w, value, text, words);
 
     if (word != NULL) {
         memcpy(walk_member(record, f->offset), &word->value, sizeof word->value);

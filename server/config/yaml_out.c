@@ -3,11 +3,16 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <yaml.h>
 
 #include "base/array.h"
+#include "base/own.h"
 
-enum { LINE_WIDTH = 110 };
+enum {
+    LINE_WIDTH = 110,
+    EXACT_DIGITS_MAX = 15, /* of a double */
+};
 
 struct yaml_out {
     yaml_emitter_t emitter;
@@ -113,24 +118,51 @@ void yaml_out_list_end(struct yaml_out *y)
     emit(y, &event, yaml_sequence_end_event_initialize(&event));
 }
 
+/* Returns true for a word that YAML 1.1 reads as a switch or as nothing. "true" and "false" come
+ * back as they are written. */
+static bool is_keyword(const char *text)
+{
+    static const char *const words[] = { "y",    "n",     "yes",  "no",   "on",  "off",
+                                         "true", "false", "null", ".inf", ".nan" };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(words); i++) {
+        if (strcasecmp(text, words[i]) == 0) {
+            return strcmp(text, "true") != 0 && strcmp(text, "false") != 0;
+        }
+    }
+    return false;
+}
+
+/* Returns true for what some reader takes for a number or a date, and then writes in another way:
+ * 0x0102, 010, 1_000, 1.10, 1e3, 2024-01-01, or more digits than JSON keeps. */
+static bool is_changing_number(const char *text)
+{
+    const size_t n = strlen(text), n_digits = strspn(text, "0123456789");
+
+    if (n_digits == n) {
+        return n > EXACT_DIGITS_MAX || (text[0] == '0' && n > 1);
+    }
+    if (text[0] == '0' && strchr("xob", text[1]) != NULL) {
+        return true;
+    }
+    return (n_digits > 0 || text[0] == '.') && strspn(text, "0123456789_.eE-") == n &&
+           strchr(text, '.') == strrchr(text, '.');
+}
+
 /* Words, numbers with a unit, addresses and ranges need no quotes. A colon does: YAML 1.1 reads
  * 1:30 as base 60. */
 static bool is_plain(const char *text)
 {
     size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/-");
 
-    return n > 0 && text[n] == '\0' && strspn(text, "-") == 0;
+    return n > 0 && text[n] == '\0' && text[0] != '-' && !is_keyword(text) &&
+           !is_changing_number(text);
 }
 
-void yaml_out_text(struct yaml_out *y, const char *text)
+static void write_scalar(struct yaml_out *y, const char *text, bool has_quotes)
 {
-    if (text == NULL) {
-        y->has_failed = true;
-        return;
-    }
-
     yaml_scalar_style_t style =
-        is_plain(text) ? YAML_PLAIN_SCALAR_STYLE : YAML_DOUBLE_QUOTED_SCALAR_STYLE;
+        has_quotes ? YAML_DOUBLE_QUOTED_SCALAR_STYLE : YAML_PLAIN_SCALAR_STYLE;
     yaml_event_t event;
     const yaml_char_t *value = (const yaml_char_t *)text;
 
@@ -140,11 +172,33 @@ void yaml_out_text(struct yaml_out *y, const char *text)
         yaml_scalar_event_initialize(&event, NULL, NULL, value, (int)strlen(text), 1, 1, style));
 }
 
+void yaml_out_text(struct yaml_out *y, const char *text)
+{
+    if (text == NULL) {
+        y->has_failed = true;
+        return;
+    }
+    write_scalar(y, text, !is_plain(text));
+}
+
+void yaml_out_choice(struct yaml_out *y, const char *word)
+{
+    write_scalar(y, word, strcmp(word, "yes") != 0 && strcmp(word, "no") != 0 && !is_plain(word));
+}
+
 void yaml_out_pair(struct yaml_out *y, const char *key, const char *text)
 {
     if (text != NULL) {
         yaml_out_text(y, key);
         yaml_out_text(y, text);
+    }
+}
+
+void yaml_out_switch(struct yaml_out *y, const char *key, const char *word)
+{
+    if (word != NULL) {
+        yaml_out_text(y, key);
+        yaml_out_choice(y, word);
     }
 }
 

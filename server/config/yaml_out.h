@@ -6,8 +6,8 @@
 /*
  * Writes a YAML document into memory, with libyaml's emitter.
  *
- * All scalars are passed as text, and are quoted if they could be misread. An allocation failure is
- * remembered, and reported by yaml_out_end().
+ * All scalars are passed as text, and are quoted if a reader of YAML 1.1, such as PyYAML, would
+ * change them. An allocation failure is remembered, and reported by yaml_out_end().
  */
 struct yaml_out;
 
@@ -32,6 +32,11 @@ void yaml_out_text(struct yaml_out *y, const char *text);
 
 /* Writes a key and its text; nothing if @text is NULL. */
 void yaml_out_pair(struct yaml_out *y, const char *key, const char *text);
+
+/* Like these two, for a value that means yes or no, or is another keyword of its key. The readers
+ * take `true` and `false` for those too, so they need no quotes. */
+void yaml_out_choice(struct yaml_out *y, const char *word);
+void yaml_out_switch(struct yaml_out *y, const char *key, const char *word);
 
 /* Ends the document. Returns a malloc()ed text, or NULL when anything failed. */
 char *yaml_out_end(struct yaml_out *y);

@@ -36,13 +36,13 @@ struct yaml_splice {
     char *text; /* ends with a line break */
     size_t n;
     const char *newline;
-    yaml_document_t *document;
+    struct yaml_written *written;
     size_t *milestones; /* the offset of every MILESTONEth character; libyaml counts those */
     struct edit *edits;
     struct cut *cuts;
     size_t n_edits, max_edits, n_cuts, max_cuts;
     struct arena arena;
-    bool has_failed;
+    bool allows_shared, has_met_anchor, has_failed;
 };
 
 __attribute__((format(printf, 2, 3))) static const char *format(
@@ -71,7 +71,7 @@ __attribute__((format(printf, 2, 3))) static const char *format(
 
 static const yaml_node_t *node_of(const struct yaml_splice *s, int number)
 {
-    return yaml_document_get_node(s->document, number);
+    return yaml_document_get_node(&s->written->document, number);
 }
 
 static bool is_type(const struct yaml_splice *s, int number, yaml_node_type_t type)
@@ -118,11 +118,26 @@ static unsigned index_of(const struct yaml_splice *s, int mapping, const char *k
     return ADDED;
 }
 
+/* Returns the value that the merge key of @mapping brings for @key, or 0. */
+static int find_merged(const struct yaml_splice *s, int mapping, const char *key)
+{
+    const unsigned i = index_of(s, mapping, "<<");
+    const int merged =
+        i == ADDED ? 0 : yaml_written_resolve(s->written, value_at(node_of(s, mapping), i));
+    int found = merged == 0 ? 0 : yaml_splice_find(s, merged, key);
+
+    for (unsigned k = 0; found == 0 && k < yaml_splice_length(s, merged); k++) {
+        found = yaml_splice_find(s, yaml_splice_item(s, merged, k), key);
+    }
+    return found;
+}
+
 int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key)
 {
     const unsigned i = index_of(s, mapping, key);
 
-    return i == ADDED ? 0 : value_at(node_of(s, mapping), i);
+    return i == ADDED ? find_merged(s, mapping, key)
+                      : yaml_written_resolve(s->written, value_at(node_of(s, mapping), i));
 }
 
 unsigned yaml_splice_length(const struct yaml_splice *s, int list)
@@ -132,7 +147,9 @@ unsigned yaml_splice_length(const struct yaml_splice *s, int list)
 
 int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i)
 {
-    return i < yaml_splice_length(s, list) ? value_at(node_of(s, list), i) : 0;
+    return i < yaml_splice_length(s, list)
+               ? yaml_written_resolve(s->written, value_at(node_of(s, list), i))
+               : 0;
 }
 
 int yaml_splice_at(const struct yaml_splice *s, const char *path)
@@ -253,8 +270,28 @@ static size_t start_of_entry(const struct yaml_splice *s, const yaml_node_t *par
 
 /* --- edits --- */
 
+void yaml_splice_allow_shared(struct yaml_splice *s)
+{
+    s->allows_shared = true;
+}
+
+bool yaml_splice_has_met_anchor(const struct yaml_splice *s)
+{
+    return s->has_met_anchor;
+}
+
+/* Records if an anchor stands in the way of an edit of entry @i of @parent, which may be ADDED. */
+static void check_anchors(struct yaml_splice *s, int parent, unsigned i)
+{
+    const struct yaml_sharing *sharing = s->written->sharing;
+
+    s->has_met_anchor |= (sharing[parent].is_shared && !(s->allows_shared && i != ADDED)) ||
+                         (i != ADDED && sharing[value_at(node_of(s, parent), i)].holds_anchor);
+}
+
 static void add_edit(struct yaml_splice *s, int parent, unsigned index, const char *yaml)
 {
+    check_anchors(s, parent, index);
     if (!ARRAY_RESERVE(s->edits, s->max_edits, s->n_edits + 1)) {
         s->has_failed = true;
         return;
@@ -280,6 +317,7 @@ static void replace_value(struct yaml_splice *s, int parent, unsigned i, const c
     const size_t from = offset_of(s, value->start_mark);
     const size_t to = end_of(s, value_at(p, i));
 
+    check_anchors(s, parent, i);
     if (p->type == YAML_MAPPING_NODE && (is_block(value) || from >= to)) {
         cut(s, parent, end_of(s, p->data.mapping.pairs.start[i].key), to, format(s, ": %s", yaml));
     } else {
@@ -293,6 +331,8 @@ void yaml_splice_set(struct yaml_splice *s, int mapping, const char *key, const 
 
     if (!is_type(s, mapping, YAML_MAPPING_NODE)) {
         s->has_failed = true;
+    } else if (yaml == NULL && find_merged(s, mapping, key) != 0) {
+        s->has_met_anchor = true;
     } else if (i != ADDED && yaml != NULL) {
         replace_value(s, mapping, i, yaml);
     } else if (i != ADDED || yaml != NULL) {
@@ -340,7 +380,10 @@ void yaml_splice_append(
         for (size_t i = 0; i < n; i++) {
             add_edit(s, list, ADDED, format(s, "%s", items[i]));
         }
-    } else if (!is_type(s, mapping, YAML_MAPPING_NODE) || !is_block(parent)) {
+    } else if (
+        !is_type(s, mapping, YAML_MAPPING_NODE) || !is_block(parent) ||
+        (list != 0 &&
+         (s->written->sharing[list].is_shared || index_of(s, mapping, key) == ADDED))) {
         yaml_splice_set(s, mapping, key, format(s, "[%s]", join(s, items, n, ", ")));
     } else {
         const int indent = (int)parent->start_mark.column + 2;
@@ -521,6 +564,22 @@ static int compare_cuts(const void *one, const void *other)
                                     : order(a->serial, b->serial);
 }
 
+/* Keeps one of equal replacements, which a shared value gets from each of its places. */
+static void drop_repeated_cuts(struct yaml_splice *s)
+{
+    size_t n = 0;
+
+    for (const struct cut *c = s->cuts; c < s->cuts + s->n_cuts; c++) {
+        const struct cut *last = n == 0 ? NULL : &s->cuts[n - 1];
+
+        if (last == NULL || c->from == c->to || c->from != last->from || c->to != last->to ||
+            strcmp(c->text, last->text) != 0) {
+            s->cuts[n++] = *c;
+        }
+    }
+    s->n_cuts = n;
+}
+
 static void cut_all(struct yaml_splice *s)
 {
     if (s->n_edits > 0) {
@@ -536,6 +595,9 @@ static void cut_all(struct yaml_splice *s)
     }
     if (s->n_cuts > 0) {
         qsort(s->cuts, s->n_cuts, sizeof *s->cuts, compare_cuts);
+    }
+    if (s->n_cuts > 0 && s->allows_shared) {
+        drop_repeated_cuts(s);
     }
 }
 
@@ -570,8 +632,8 @@ static char *write_text(const struct yaml_splice *s)
 
 static void destroy(struct yaml_splice *s)
 {
-    if (s->document != NULL) {
-        yaml_document_delete(s->document);
+    if (s->written != NULL) {
+        yaml_written_deinit(s->written);
     }
     free(s->edits);
     free(s->cuts);
@@ -581,9 +643,11 @@ static void destroy(struct yaml_splice *s)
 
 char *yaml_splice_end(struct yaml_splice *s)
 {
-    cut_all(s);
+    if (!s->has_met_anchor) {
+        cut_all(s);
+    }
 
-    char *text = s->has_failed || s->arena.is_exhausted ? NULL : write_text(s);
+    char *text = s->has_failed || s->has_met_anchor || s->arena.is_exhausted ? NULL : write_text(s);
 
     destroy(s);
     return text;
@@ -592,7 +656,7 @@ char *yaml_splice_end(struct yaml_splice *s)
 static bool load(struct yaml_splice *s, struct bytes text)
 {
     struct config_problems *ignored = arena_array(&s->arena, 1, sizeof *ignored);
-    yaml_document_t *document = arena_alloc(&s->arena, sizeof *document);
+    struct yaml_written *written = arena_alloc(&s->arena, sizeof *written);
     const char *first_break = text.n == 0 ? NULL : memchr(text.at, '\n', text.n);
 
     s->newline =
@@ -607,10 +671,10 @@ static bool load(struct yaml_splice *s, struct bytes text)
     memcpy(s->text, text.at, text.n);
     s->n =
         (size_t)(stpcpy(s->text + text.n, text.at[text.n - 1] == '\n' ? "" : s->newline) - s->text);
-    if (yaml_text_load(bytes_of(s->text, s->n), ignored, document) != 0) {
+    if (yaml_text_load_written(bytes_of(s->text, s->n), ignored, written) != 0) {
         return false;
     }
-    s->document = document;
+    s->written = written;
     for (size_t i = 0, at = text.n - config_without_bom(text).n; at <= s->n; i++) {
         if (i % MILESTONE == 0) {
             s->milestones[i / MILESTONE] = at;

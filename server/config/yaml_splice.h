@@ -14,14 +14,24 @@
  * edited once, and nothing inside an entry that is replaced or removed. New values are YAML in flow
  * style on one line, like "{a: [1, 2]}". A failure is remembered, and reported by
  * yaml_splice_end(). The caller should parse the result.
+ *
+ * Lookups follow aliases and merge keys to the place where a value is written. An edit fails if it
+ * would change what an anchor shares with other places, or take an anchor away.
  */
 struct yaml_splice;
 
 enum { YAML_SPLICE_ROOT = 1 };
 
-/* Returns NULL if yaml_text_load() refuses @text, as it does with aliases, or when out of
+/* @text is one that yaml_text_load() accepts. Returns NULL if it is not YAML, or when out of
  * memory. */
 struct yaml_splice *yaml_splice_new(struct bytes text);
+
+/* Lets yaml_splice_set() change shared values, for a caller that gives them the same new value
+ * wherever they are used. */
+void yaml_splice_allow_shared(struct yaml_splice *s);
+
+/* Returns true if an edit has failed because of an anchor. */
+bool yaml_splice_has_met_anchor(const struct yaml_splice *s);
 
 /* These return 0 if there is no such entry, also if the first node is of another kind. */
 int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key);

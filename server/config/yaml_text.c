@@ -1,16 +1,37 @@
 #include "server/config/yaml_text.h"
 
+#include <search.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "base/array.h"
 #include "base/err.h"
+#include "base/printable.h"
 #include "server/config/read_file.h"
 #include "server/config/yaml_error.h"
+#include "server/config/yaml_expand.h"
 #include "server/config/yaml_pairs.h"
 
-struct scan {
+enum { QUOTE_MAX = 64 };
+
+struct anchor {
+    const char *name;
+    int node;
+};
+
+struct builder {
     struct config_problems *problems;
+    struct yaml_written *w;
+    size_t max_sharing;
+    void *anchors; /* a tree of tsearch() */
+
+    struct {
+        int node;
+        int key;            /* of a mapping: the one that waits for its value, or 0 */
+    } open[YAML_DEPTH_MAX]; /* the lists and mappings around the next node */
+
     unsigned depth, nodes, documents;
-    bool is_over; /* a limit was exceeded: stop scanning */
+    bool is_over; /* a limit was exceeded: stop reading */
 };
 
 struct config_position yaml_position(yaml_mark_t mark)
@@ -18,106 +39,227 @@ struct config_position yaml_position(yaml_mark_t mark)
     return (struct config_position){ (unsigned)mark.line + 1, (unsigned)mark.column + 1 };
 }
 
-static void scan_properties(
-    struct scan *s, struct config_position at, const yaml_char_t *anchor, const yaml_char_t *tag)
+bool yaml_is_merge_key(const yaml_node_t *key)
 {
-    if (anchor != NULL) {
-        problems_add(
-            s->problems, at, "anchors are not supported; write the value where it is used");
-    }
-    if (tag != NULL) {
-        problems_add(s->problems, at, "tags are not supported; write the value without one");
-    }
+    return key->type == YAML_SCALAR_NODE && key->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
+           strcmp((const char *)key->data.scalar.value, "<<") == 0;
 }
 
-static void scan_limits(struct scan *s, struct config_position at)
+int yaml_written_resolve(const struct yaml_written *w, int number)
 {
-    if (s->depth > YAML_DEPTH_MAX) {
-        problems_add(s->problems, at, "nested deeper than %d levels", YAML_DEPTH_MAX);
-        s->is_over = true;
-    } else if (s->nodes > YAML_NODES_MAX) {
+    return number != 0 && w->sharing[number].target != 0 ? w->sharing[number].target : number;
+}
+
+/* --- anchors and aliases --- */
+
+static int compare_anchors(const void *a, const void *b)
+{
+    return strcmp(((const struct anchor *)a)->name, ((const struct anchor *)b)->name);
+}
+
+static struct anchor *find_anchor(const struct builder *b, const yaml_char_t *name)
+{
+    void *found = tfind(&(struct anchor){ (const char *)name, 0 }, &b->anchors, compare_anchors);
+
+    return found == NULL ? NULL : *(struct anchor **)found;
+}
+
+static int add_anchor(struct builder *b, const yaml_char_t *name, int node)
+{
+    const size_t size = strlen((const char *)name) + 1;
+    struct anchor *a = find_anchor(b, name);
+
+    b->w->sharing[node].is_shared = b->w->sharing[node].holds_anchor = true;
+    for (unsigned i = 0; i < b->depth; i++) {
+        b->w->sharing[b->open[i].node].holds_anchor = true;
+    }
+    if (a != NULL) {
+        a->node = node; /* an alias means the latest anchor of its name */
+        return 0;
+    }
+    a = malloc(sizeof *a + size);
+    if (a == NULL) {
+        return ERR_NOMEM;
+    }
+    *a = (struct anchor){ memcpy(a + 1, name, size), node };
+    if (tsearch(a, &b->anchors, compare_anchors) == NULL) {
+        free(a);
+        return ERR_NOMEM;
+    }
+    return 0;
+}
+
+/* Returns the node that the alias @e repeats, or 0 after reporting an error. */
+static int target_of(struct builder *b, const yaml_event_t *e)
+{
+    const struct anchor *a = find_anchor(b, e->data.alias.anchor);
+    const struct config_position at = yaml_position(e->start_mark);
+    char name[QUOTE_MAX];
+
+    (void)printable_utf8(bytes_of_text((const char *)e->data.alias.anchor), name, sizeof name);
+    if (a == NULL) {
         problems_add(
-            s->problems,
+            b->problems,
+            at,
+            "no anchor &%s comes before this alias; a text that begins with * needs quotes",
+            name);
+        return 0;
+    }
+    for (unsigned i = 0; i < b->depth; i++) {
+        if (b->open[i].node == a->node) {
+            problems_add(b->problems, at, "the alias *%s stands inside its own anchor", name);
+            return 0;
+        }
+    }
+    return a->node;
+}
+
+/* --- nodes --- */
+
+/* Returns false after reporting that the node which @e begins would exceed a limit. */
+static bool has_room(struct builder *b, const yaml_event_t *e, bool has_entries)
+{
+    const struct config_position at = yaml_position(e->start_mark);
+
+    if (has_entries && b->depth == YAML_DEPTH_MAX) {
+        problems_add(b->problems, at, "nested deeper than %d levels", YAML_DEPTH_MAX);
+        return false;
+    }
+    if (++b->nodes > YAML_NODES_MAX) {
+        problems_add(
+            b->problems,
             at,
             "the file has more than %d keys and values: add reservations by command instead "
             "(leasehold reservation add, leasehold lease import)",
             YAML_NODES_MAX);
-        s->is_over = true;
+        return false;
     }
+    return true;
 }
 
-static void scan_event(struct scan *s, const yaml_event_t *e)
-{
-    struct config_position at = yaml_position(e->start_mark);
+struct begun {
+    int node; /* 0: out of memory */
+    const yaml_char_t *anchor, *tag;
+};
 
+static struct begun make_node(yaml_document_t *d, const yaml_event_t *e)
+{
+    if (e->type == YAML_SEQUENCE_START_EVENT) {
+        return (struct begun){ yaml_document_add_sequence(d, NULL, e->data.sequence_start.style),
+                               e->data.sequence_start.anchor,
+                               e->data.sequence_start.tag };
+    }
+    if (e->type == YAML_MAPPING_START_EVENT) {
+        return (struct begun){ yaml_document_add_mapping(d, NULL, e->data.mapping_start.style),
+                               e->data.mapping_start.anchor,
+                               e->data.mapping_start.tag };
+    }
+    if (e->type == YAML_ALIAS_EVENT) {
+        return (struct begun){ .node = yaml_document_add_scalar(
+                                   d, NULL, (const yaml_char_t *)"", 0, YAML_PLAIN_SCALAR_STYLE) };
+    }
+
+    const int n = (int)e->data.scalar.length;
+
+    return (struct begun){
+        yaml_document_add_scalar(d, NULL, e->data.scalar.value, n, e->data.scalar.style),
+        e->data.scalar.anchor,
+        e->data.scalar.tag,
+    };
+}
+
+/* Puts @node into the list or mapping around it. Returns false when out of memory. */
+static bool attach(struct builder *b, int node)
+{
+    yaml_document_t *d = &b->w->document;
+    const int parent = b->open[b->depth - 1].node, key = b->open[b->depth - 1].key;
+
+    b->w->sharing[node].is_shared = b->w->sharing[parent].is_shared;
+    if (yaml_document_get_node(d, parent)->type == YAML_SEQUENCE_NODE) {
+        return yaml_document_append_sequence_item(d, parent, node) != 0;
+    }
+    b->open[b->depth - 1].key = key == 0 ? node : 0;
+    return key == 0 || yaml_document_append_mapping_pair(d, parent, key, node) != 0;
+}
+
+static int begin_node(struct builder *b, const yaml_event_t *e)
+{
+    const bool has_entries = e->type != YAML_SCALAR_EVENT && e->type != YAML_ALIAS_EVENT;
+
+    if (!has_room(b, e, has_entries)) {
+        b->is_over = true;
+        return 0;
+    }
+
+    const struct begun n = make_node(&b->w->document, e);
+
+    if (n.node == 0 || !ARRAY_RESERVE(b->w->sharing, b->max_sharing, (size_t)n.node + 1)) {
+        return ERR_NOMEM;
+    }
+    yaml_document_get_node(&b->w->document, n.node)->start_mark = e->start_mark;
+    yaml_document_get_node(&b->w->document, n.node)->end_mark = e->end_mark;
+    b->w->sharing[n.node] =
+        (struct yaml_sharing){ .target = e->type == YAML_ALIAS_EVENT ? target_of(b, e) : 0 };
+    if (n.tag != NULL) {
+        problems_add(
+            b->problems,
+            yaml_position(e->start_mark),
+            "tags are not supported; write the value without one");
+    }
+    if ((b->depth > 0 && !attach(b, n.node)) ||
+        (n.anchor != NULL && add_anchor(b, n.anchor, n.node) != 0)) {
+        return ERR_NOMEM;
+    }
+    if (has_entries) {
+        b->open[b->depth].node = n.node;
+        b->open[b->depth++].key = 0;
+    }
+    return 0;
+}
+
+static int take_event(struct builder *b, const yaml_event_t *e)
+{
     switch (e->type) {
     case YAML_ALIAS_EVENT:
-        problems_add(s->problems, at, "aliases are not supported; write the value again");
-        break;
     case YAML_SCALAR_EVENT:
-        s->nodes++;
-        scan_properties(s, at, e->data.scalar.anchor, e->data.scalar.tag);
-        break;
     case YAML_SEQUENCE_START_EVENT:
-        s->nodes++;
-        s->depth++;
-        scan_properties(s, at, e->data.sequence_start.anchor, e->data.sequence_start.tag);
-        break;
     case YAML_MAPPING_START_EVENT:
-        s->nodes++;
-        s->depth++;
-        scan_properties(s, at, e->data.mapping_start.anchor, e->data.mapping_start.tag);
-        break;
+        return begin_node(b, e);
     case YAML_SEQUENCE_END_EVENT:
     case YAML_MAPPING_END_EVENT:
-        s->depth--;
+        yaml_document_get_node(&b->w->document, b->open[--b->depth].node)->end_mark = e->end_mark;
         break;
     case YAML_DOCUMENT_START_EVENT:
-        s->documents++;
-        if (s->documents > 1) {
-            problems_add(s->problems, at, "a second document begins here; expected one");
-            s->is_over = true;
+        if (++b->documents > 1) {
+            problems_add(
+                b->problems,
+                yaml_position(e->start_mark),
+                "a second document begins here; expected one");
+            b->is_over = true;
         }
+        break;
+    case YAML_STREAM_END_EVENT:
+        if (b->documents == 0) {
+            problems_add(b->problems, (struct config_position){ 0 }, "the file is empty");
+        }
+        b->is_over = true;
         break;
     case YAML_NO_EVENT:
     case YAML_STREAM_START_EVENT:
-    case YAML_STREAM_END_EVENT:
     case YAML_DOCUMENT_END_EVENT:
         break;
     }
-    scan_limits(s, at);
+    return 0;
 }
 
-static int run_scan(yaml_parser_t *parser, struct config_problems *problems, void *data)
+/* --- the text --- */
+
+static int build(struct bytes text, struct config_problems *problems, struct yaml_written *w)
 {
-    struct scan s = { .problems = problems };
-    unsigned before = problems->n;
-    bool is_end = false;
-
-    (void)data;
-    while (!is_end && !s.is_over) {
-        yaml_event_t e;
-
-        if (!yaml_parser_parse(parser, &e)) {
-            return yaml_error_add(parser, problems);
-        }
-        is_end = e.type == YAML_STREAM_END_EVENT;
-        scan_event(&s, &e);
-        yaml_event_delete(&e);
-    }
-    if (s.documents == 0) {
-        problems_add(problems, (struct config_position){ 0 }, "the file is empty");
-    }
-    return problems->n == before ? 0 : YAML_TEXT_INVALID;
-}
-
-static int with_parser(
-    struct bytes text,
-    struct config_problems *problems,
-    int (*run)(yaml_parser_t *parser, struct config_problems *problems, void *data),
-    void *data)
-{
+    struct builder b = { .problems = problems, .w = w };
+    const unsigned before = problems->n;
     yaml_parser_t parser;
+    int r = 0;
 
     if (!yaml_parser_initialize(&parser)) {
         return ERR_NOMEM;
@@ -125,20 +267,29 @@ static int with_parser(
     text = config_without_bom(text); /* libyaml would count it as a column */
     yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
     yaml_parser_set_input_string(&parser, text.n == 0 ? (const uint8_t *)"" : text.at, text.n);
+    while (r == 0 && !b.is_over) {
+        yaml_event_t e;
 
-    int r = run(&parser, problems, data);
-
+        if (!yaml_parser_parse(&parser, &e)) {
+            r = yaml_error_add(&parser, problems);
+            break;
+        }
+        r = take_event(&b, &e);
+        yaml_event_delete(&e);
+    }
+    tdestroy(b.anchors, free);
     yaml_parser_delete(&parser);
-    return r;
+    return r == 0 && problems->n != before ? YAML_TEXT_INVALID : r;
 }
 
-static int run_load(yaml_parser_t *parser, struct config_problems *problems, void *data)
+void yaml_written_deinit(struct yaml_written *w)
 {
-    return yaml_parser_load(parser, data) ? 0 : yaml_error_add(parser, problems);
+    yaml_document_delete(&w->document);
+    free(w->sharing);
 }
 
-int yaml_text_load(
-    struct bytes text, struct config_problems *problems, yaml_document_t *ret_document)
+int yaml_text_load_written(
+    struct bytes text, struct config_problems *problems, struct yaml_written *ret_written)
 {
     if (text.n > CONFIG_TEXT_MAX) {
         problems_add(
@@ -149,18 +300,38 @@ int yaml_text_load(
             CONFIG_TEXT_MAX);
         return YAML_TEXT_INVALID;
     }
+    ret_written->sharing = NULL;
+    if (!yaml_document_initialize(&ret_written->document, NULL, NULL, NULL, 1, 1)) {
+        return ERR_NOMEM;
+    }
 
     uint8_t *joined = yaml_pairs_join(text);
-    int r = 0;
+    const int r = build(joined != NULL ? bytes_of(joined, text.n) : text, problems, ret_written);
 
-    text.at = joined != NULL ? joined : text.at;
-    r = with_parser(text, problems, run_scan, NULL);
-    if (r == 0) {
-        r = with_parser(text, problems, run_load, ret_document);
-    }
-    if (r == 0 && joined != NULL) {
-        yaml_pairs_clean(ret_document);
+    if (r != 0) {
+        yaml_written_deinit(ret_written);
+    } else if (joined != NULL) {
+        yaml_pairs_clean(&ret_written->document);
     }
     free(joined);
+    return r;
+}
+
+int yaml_text_load(
+    struct bytes text, struct config_problems *problems, yaml_document_t *ret_document)
+{
+    struct yaml_written w;
+    int r = yaml_text_load_written(text, problems, &w);
+
+    if (r != 0) {
+        return r;
+    }
+    if (yaml_expand_is_needed(&w)) {
+        r = yaml_expand(&w, problems, ret_document);
+        yaml_document_delete(&w.document);
+    } else {
+        *ret_document = w.document; /* a copy would double the memory for a large file */
+    }
+    free(w.sharing);
     return r;
 }

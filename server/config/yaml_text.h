@@ -1,6 +1,7 @@
 #ifndef CONFIG_YAML_TEXT_H
 #define CONFIG_YAML_TEXT_H
 
+#include <stdbool.h>
 #include <yaml.h>
 
 #include "server/config/problems.h"
@@ -9,8 +10,9 @@
 /*
  * Loads a YAML document safely, within limits.
  *
- * A first pass over libyaml's events rejects deep nesting, aliases, tags, multiple documents and
- * too many values, with the position of each. Only then is the document built.
+ * Deep nesting, tags, multiple documents and too many values are refused, with the position of
+ * each. The document is built here from libyaml's events, because its own loader forgets where an
+ * alias stands, lets a value contain itself, and takes quadratic time for many anchors.
  */
 enum {
     YAML_DEPTH_MAX = 16,
@@ -21,10 +23,34 @@ enum yaml_text_outcome {
     YAML_TEXT_INVALID = 1, /* at least one problem was added */
 };
 
-/* Reads @text into *@ret_document, which the caller deletes with yaml_document_delete(). Returns
- * 0, ERR_NOMEM or YAML_TEXT_INVALID. */
+/* Reads @text into *@ret_document, which the caller deletes with yaml_document_delete(). Aliases
+ * and merge keys are expanded. Returns 0, ERR_NOMEM or YAML_TEXT_INVALID. */
 int yaml_text_load(
     struct bytes text, struct config_problems *problems, yaml_document_t *ret_document);
+
+/* What anchors mean for one node. */
+struct yaml_sharing {
+    int target;        /* of an alias: the node that it repeats; otherwise 0 */
+    bool is_shared;    /* it has an anchor, or lies within a node that has one */
+    bool holds_anchor; /* it has an anchor, or a node within it has one */
+};
+
+/* A document as it is written: an alias is an empty scalar, and `<<` is a key like any other. The
+ * nodes are numbered in the order of the text. */
+struct yaml_written {
+    yaml_document_t document;
+    struct yaml_sharing *sharing; /* by the number of the node */
+};
+
+/* Like yaml_text_load(), without the expansion. */
+int yaml_text_load_written(
+    struct bytes text, struct config_problems *problems, struct yaml_written *ret_written);
+void yaml_written_deinit(struct yaml_written *w);
+
+/* Returns the node that the alias @number repeats, or else @number. */
+int yaml_written_resolve(const struct yaml_written *w, int number);
+
+bool yaml_is_merge_key(const yaml_node_t *key);
 
 struct config_position yaml_position(yaml_mark_t mark);
 

@@ -28,11 +28,11 @@ networks:
   - subnet: 198.51.100.128/25
     conflict-detection: yes
     reservations:
-    - {client-id: 0x01020a, address: 198.51.100.200, comment: id}
+    - {client-id: "0x01020a", address: 198.51.100.200, comment: id}
 classes:
 - name: unknown-clients
   match: {not: {known: yes}}
 reservations:
-- {client-id: 0x01020a}
+- {client-id: "0x01020a"}
 - {hw-address: "02:00:00:00:00:08", comment: roams}
 - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}

@@ -5,7 +5,7 @@ server-name: boothost
 options:
   routers: 192.168.5.1
   domain-name-servers: [192.168.5.1, 192.168.5.2]
-  pxelinux-magic: {value: 0xf100747e, force: yes}
+  pxelinux-magic: {value: "0xf100747e", force: yes}
   domain-name: example.com
 networks:
 - name: 192.168.5.0

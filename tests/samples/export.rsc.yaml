@@ -10,7 +10,7 @@ networks:
       domain-name: home.example
       ntp-servers: [192.0.2.1, 192.0.2.2]
       tftp-server-address: {value: 192.168.100.7, force: yes}
-      vendor-encapsulated-options: 0x0104c0a86401
+      vendor-encapsulated-options: "0x0104c0a86401"
     pools:
     - {range: 192.168.100.20-192.168.100.99}
     - {range: 192.168.100.150-192.168.100.254}
@@ -22,7 +22,7 @@ networks:
     - {hw-address: "02:00:00:00:00:16", address: 192.168.100.15, comment: "Дизайнер", classes: [lease-7h]}
     - {hw-address: "02:00:00:00:00:14", client-id: "ff:29:47:57:93:00:01:00:01:2b:a3:d9:18:02:00:00:00:00:14", address: 192.168.100.16}
     - {hw-address: "02:00:00:00:00:02", address: 192.168.100.17, comment: "the \"boss\""}
-    - {circuit-id: 0x41564330303032353038313730313138, address: 192.168.100.50}
+    - {circuit-id: "0x41564330303032353038313730313138", address: 192.168.100.50}
 classes:
 - name: blocked-39
   match: {hw-address-prefix: "02:00:00:00:00:29"}

@@ -27,7 +27,7 @@ networks:
     - {hw-address: "02:00:00:00:00:51", address: 192.168.0.51}
     - {hw-address: "02:00:00:00:00:53", address: 192.168.0.52, comment: "two words"}
     - {client-id: "64:31:50:27:3e:3f", address: 192.168.0.53}
-    - {circuit-id: 0x41564330303032353038313730313138, address: 192.168.0.50}
+    - {circuit-id: "0x41564330303032353038313730313138", address: 192.168.0.50}
 classes:
 - name: blocked-22
   match: {hw-address-prefix: "02:00:00:00:00:29"}

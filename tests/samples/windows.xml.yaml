@@ -59,4 +59,4 @@ classes:
 - name: microsoft-windows-2000-options
   match: {vendor-class: "MSFT 5.0"}
   options:
-    vendor-encapsulated-options: 0x010400000002
+    vendor-encapsulated-options: "0x010400000002"

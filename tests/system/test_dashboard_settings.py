@@ -464,6 +464,10 @@ EDITS = [  # text, path, value, the text afterwards
     ("a: >-\n  long\n  text\nb: 1\n", ["a"], "short", "a: short\nb: 1\n"),
     ("a:\n  # why\n  b: 1\n", ["a"], "x", "This would take a comment away."),
     ("a: two\n  lines\n", ["a"], "x", "The form cannot read line 2."),
+    ("a: 1\n", ["a"], ["010", "0x0102", "no", "10"], 'a: ["010", "0x0102", "no", 10]\n'),
+    ("a: &l\n- 1\nb: *l\n", ["b", 1], "2", "a: &l\n- 1\nb: [1, 2]\n"),
+    ("a: &m {k: 1}\nb:\n  <<: *m\n", ["b", "k"], "2", "a: &m {k: 1}\nb:\n  <<: *m\n  k: 2\n"),
+    ("a: &l [1]\nb: *l\n", ["a", 0], "2", "A YAML anchor shares this with another place."),
 ]
 
 

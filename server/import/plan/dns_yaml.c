@@ -56,7 +56,7 @@ void plan_write_dns(struct yaml_out *y, const struct plan *p, const struct plan_
         return;
     }
     if (!is_there(dns)) {
-        yaml_out_pair(y, "names", is_there(p->dns.top) ? "no" : NULL);
+        yaml_out_switch(y, "names", is_there(p->dns.top) ? "no" : NULL);
         return;
     }
     yaml_out_text(y, "names");
@@ -64,7 +64,7 @@ void plan_write_dns(struct yaml_out *y, const struct plan *p, const struct plan_
     yaml_out_pair(y, "zone", dns->zone);
     write_some(y, "server", dns->servers);
     yaml_out_pair(y, "key", dns->key);
-    yaml_out_pair(y, "reverse", dns->reverse);
+    yaml_out_switch(y, "reverse", dns->reverse);
     yaml_out_pair(y, "ttl", dns->ttl);
     plan_write_names(y, "never", p->dns.never);
     write_records(y, p, dns->zone);

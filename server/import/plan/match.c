@@ -27,9 +27,11 @@ static struct plan_node *around(struct plan *p, const char *key, struct plan_nod
     return n;
 }
 
+const char match_yes[] = "yes";
+
 struct plan_node *match_is(struct plan *p, const char *key)
 {
-    return make(p, key, "yes");
+    return make(p, key, match_yes);
 }
 
 struct plan_node *match_everybody(struct plan *p)
@@ -86,7 +88,7 @@ struct plan_node *match_compares(
     struct plan *p, struct match_source source, enum match_how how, struct bytes value)
 {
     static const char *const words[] = { NULL, "starts-with", "contains", "present" };
-    const char *text = how == MATCH_PRESENT ? "yes" : match_octets(p, value);
+    const char *text = how == MATCH_PRESENT ? match_yes : match_octets(p, value);
     struct plan_node *inner = NULL;
 
     if (text == NULL || source.key == NULL) {

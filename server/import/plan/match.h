@@ -26,6 +26,9 @@ struct match_source {
 /* Returns @value as text if it is printable and cannot be mistaken for hex, else as "0x...". */
 const char *match_octets(struct plan *p, struct bytes value);
 
+/* The text of a flag that is set, which its address tells from an option with the value "yes". */
+extern const char match_yes[];
+
 /* Builds a flag condition like { known: yes }. */
 struct plan_node *match_is(struct plan *p, const char *key);
 

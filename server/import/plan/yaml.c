@@ -3,6 +3,7 @@
 
 #include "server/config/settings_file.h"
 #include "server/import/plan/dns.h"
+#include "server/import/plan/match.h"
 #include "server/import/plan/named.h"
 #include "server/import/plan/reservation_json.h"
 #include "server/services/json/as_yaml.h"
@@ -34,7 +35,7 @@ static void write_options_as(
         yaml_out_text(y, o->name);
         if (o->is_withheld) {
             yaml_out_map(y, YAML_OUT_FLOW);
-            yaml_out_pair(y, "send", "no");
+            yaml_out_switch(y, "send", "no");
             yaml_out_map_end(y);
             continue;
         }
@@ -44,7 +45,7 @@ static void write_options_as(
         }
         write_value(y, o);
         if (o->is_forced) {
-            yaml_out_pair(y, "force", "yes");
+            yaml_out_switch(y, "force", "yes");
             yaml_out_map_end(y);
         }
     }
@@ -149,6 +150,10 @@ static bool is_one_mapping(const struct plan_node *n)
 
 static void write_nodes(struct yaml_out *y, const struct plan_node *holder)
 {
+    if (holder->text == match_yes) {
+        yaml_out_choice(y, match_yes);
+        return;
+    }
     if (holder->text != NULL || holder->network != NULL) {
         yaml_out_text(y, holder->text != NULL ? holder->text : holder->network->name);
         return;
@@ -230,7 +235,7 @@ static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "subnet", prefix);
     yaml_out_pair(y, "kea-id", s->kea_id);
-    yaml_out_pair(y, "conflict-detection", conflict_detection);
+    yaml_out_switch(y, "conflict-detection", conflict_detection);
     write_times(y, &s->scope);
     write_boot(y, &s->scope.boot);
     write_options(y, s->scope.options, YAML_OUT_BLOCK);
@@ -299,7 +304,7 @@ static void write_ipv6(struct yaml_out *y, struct plan_network *n)
     plan_write_names(y, "links", n->links);
     plan_write_names(y, "interface-ids", n->interface_ids);
     yaml_out_pair(y, "preference", n->preference);
-    yaml_out_pair(y, "rapid-commit", n->rapid_commit);
+    yaml_out_switch(y, "rapid-commit", n->rapid_commit);
     write_times(y, &n->scope);
     write_options(y, n->scope.options, YAML_OUT_BLOCK);
     if (n->subnets != NULL) {
@@ -336,12 +341,12 @@ static void write_network(struct yaml_out *y, const struct plan *p, const struct
 {
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "name", n->name);
-    yaml_out_pair(y, "authoritative", n->authoritative);
+    yaml_out_switch(y, "authoritative", n->authoritative);
     yaml_out_pair(y, "server-identifier", n->server_identifier);
-    yaml_out_pair(y, "match-client-id", n->match_client_id);
-    yaml_out_pair(y, "echo-client-id", n->echo_client_id);
-    yaml_out_pair(y, "always-broadcast", n->always_broadcast);
-    yaml_out_pair(y, "rapid-commit", n->rapid_commit);
+    yaml_out_switch(y, "match-client-id", n->match_client_id);
+    yaml_out_switch(y, "echo-client-id", n->echo_client_id);
+    yaml_out_switch(y, "always-broadcast", n->always_broadcast);
+    yaml_out_switch(y, "rapid-commit", n->rapid_commit);
     yaml_out_pair(y, "bootp", n->bootp);
     yaml_out_pair(y, "bootp-lease-time", n->bootp_lease_time);
     write_times(y, &n->scope);
@@ -368,7 +373,7 @@ static void write_classes_of(struct yaml_out *y, const struct plan *p)
         yaml_out_map(y, YAML_OUT_BLOCK);
         yaml_out_pair(y, "name", c->name);
         write_match(y, c->match);
-        yaml_out_pair(y, "block", c->is_blocked ? "yes" : NULL);
+        yaml_out_switch(y, "block", c->is_blocked ? "yes" : NULL);
         yaml_out_pair(y, "comment", c->comment);
         yaml_out_pair(y, "behind", c->behind);
         write_times(y, &c->scope);
@@ -451,7 +456,7 @@ static void write_plan(struct yaml_out *y, const struct plan *p)
     if (p->serves_alone) {
         settings_write_quorum_keys(y, p->may_be_pair, p->pair_serves_alone);
     }
-    yaml_out_pair(y, "conflict-detection", detection_at_top(p));
+    yaml_out_switch(y, "conflict-detection", detection_at_top(p));
     write_duids(y, p);
     write_leasequery(y, p);
     plan_write_named(y, p);

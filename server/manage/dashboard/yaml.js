@@ -5,10 +5,14 @@
 export class Unsure extends Error {}
 
 const QUOTED = /"(?:[^"\\]|\\[^])*"|'(?:[^']|'')*'/y;
-const KEY = /("[^"\\\n]*"|'[^'\n]*') *:|(\w[\w.-]*) *:(?=\s|$)/y;
+const KEY = /("[^"\\\n]*"|'[^'\n]*') *:|(\w[\w.-]*|<<) *:(?=\s|$)/y;
 const PLAIN = /(?![[\]{},&*!|>'"%@`#]|[-?:]\s)(?:[^\s:]|:(?=\S)|[ \t]+(?=[^\s#]))+/y;
 const IN_FLOW = /(?![&*!|>'"%@`#]|[-?:]\s)(?:[^\s:,[\]{}]|:(?=\S)|[ \t]+(?=[^\s#,\]}]))+/y;
-const DASH = /-(?=\s|$)/y, COMMENT = /(^|\s)#/;
+const DASH = /-(?=\s|$)/y, COMMENT = /(^|\s)#/, ANCHOR = /&([\w-]+)/y, ALIAS = /\*([\w-]+)/y, MERGE = "<<";
+// What a reader of YAML 1.1, such as PyYAML, would write in another way; as in yaml_out.c.
+const KEYWORD = /^(?!true$|false$)(?:[yY]|[nN]|[yY][eE][sS]|[nN][oO]|[oO][nN]|[oO][fF]{2}|True|TRUE|False|FALSE|null|Null|NULL)$/;
+const NUMBER = /^(?!(0|[1-9]\d{0,14})$)(0[xob].*|\d[\d_eE-]*\.?[\d_eE-]*)$/;
+const TEXT_KEYS = new Set(["name", "comment", "hostname", "host-name", "network", "zone", "from", "key"]); // where yes and no are no switch
 
 export const isMap = (value) => value?.constructor === Object;
 export const lineAt = (text, at) => text.slice(0, at).split("\n").length;
@@ -28,9 +32,11 @@ function unquote(raw) {
 }
 
 // Returns a node: { value, start, end }, and of lists and mappings `items`, each with its `key`,
-// its `node`, its `start` and the place `after` its colon or dash.
+// its `node`, its `start` and the place `after` its colon or dash. An alias has the value of its
+// anchor, and no items.
 function read(text) {
   let at = text[0] === "\ufeff" ? 1 : 0, line = at;
+  const anchors = new Map();
   const fail = () => { throw new Unsure(`The form cannot read line ${lineAt(text, at)}.`, { cause: "syntax" }); };
   const peek = (pattern) => (pattern.lastIndex = at, pattern.exec(text));
   const take = (pattern, found = peek(pattern)) => (at += found?.[0].length ?? 0, found);
@@ -47,21 +53,30 @@ function read(text) {
     const start = at, isList = Array.isArray(node.value), found = isList ? node.isFlow || take(DASH) : take(KEY);
     if (!found) fail();
     const key = isList ? node.items.length : found[2] ?? found[1].slice(1, -1);
-    if (key in node.value) fail();
+    if (key in node.value && (!node.items.some((item) => item.key === MERGE) || node.items.some((item) => item.key === key))) fail();
     const item = { key, start, after: at, node: inner() };
     node.items.push(item);
-    node.value[key] = item.node.value;
+    if (key === MERGE) node.value = Object.assign({}, ...[item.node.value].flat().reverse(), node.value);
+    else node.value[key] = item.node.value;
     node.end = item.node.end;
   }
+  function anchored(inner) { // reads a value that may have an anchor
+    const before = [at, line], name = (column(), take(ANCHOR)?.[1]);
+    if (!name) [at, line] = before;
+    const node = inner();
+    if (name) anchors.set(name, Object.assign(node, { isShared: true }));
+    return node;
+  }
   function flow(plain) {
-    const start = (column(), at), open = text[at];
+    const start = (column(), at), open = text[at], alias = take(ALIAS)?.[1];
+    if (alias) return { value: (anchors.get(alias) ?? fail()).value, start, end: at, isAlias: true };
     if (open !== "[" && open !== "{") {
       const quoted = take(QUOTED)?.[0];
       return { value: quoted ? unquote(quoted) : (take(plain) ?? fail())[0], start, end: at };
     }
     const node = { value: open === "[" ? [] : {}, items: [], start, isFlow: true }, close = open === "[" ? "]" : "}";
     for (at++, column(); text[at] !== close; column()) {
-      add(node, () => flow(IN_FLOW));
+      add(node, () => anchored(() => flow(IN_FLOW)));
       column();
       if (text[at] === ",") at++;
       else if (text[at] !== close) fail();
@@ -76,7 +91,7 @@ function read(text) {
     if (long) return { value: long[1].trim().replace(/\n */g, " "), start, end: at };
     if (!isList && !peek(KEY)) return flow(PLAIN);
     const node = { value: isList ? [] : {}, items: [], start, indent };
-    while (column() === indent && (!isList || peek(DASH))) add(node, () => block(indent, !isList));
+    while (column() === indent && (!isList || peek(DASH))) add(node, () => anchored(() => block(indent, !isList)));
     if (column() > indent) fail();
     return node;
   }
@@ -108,11 +123,15 @@ export function pathAt(text, at, node = parse(text)) {
 
 /* --- writing --- */
 
-export function written(value, quote) {
+const isSwitch = (key, value) => typeof key === "string" && !TEXT_KEYS.has(key) && (value === "yes" || value === "no");
+const isPlain = (key, value) => /^[\w/]([\w./% -]*[\w./%])?$/.test(value) && !NUMBER.test(value) && (isSwitch(key, value) || !KEYWORD.test(value));
+
+// Writes the value of `key`, which is a number or undefined if the value is no entry of a mapping.
+export function written(value, key, quote) {
   if (Array.isArray(value)) return `[${value.map((v) => written(v)).join(", ")}]`;
-  if (isMap(value)) return `{${Object.entries(value).map(([key, v]) => `${written(key)}: ${written(v)}`).join(", ")}}`;
+  if (isMap(value)) return `{${Object.entries(value).map(([k, v]) => `${written(k)}: ${written(v, k)}`).join(", ")}}`;
   if (quote === "'" && /^[ -~]*$/.test(value)) return `'${value.replaceAll("'", "''")}'`;
-  return quote !== '"' && /^[\w/]([\w./% -]*[\w./%])?$/.test(value) ? value : JSON.stringify(value ?? "");
+  return quote !== '"' && isPlain(key, value) ? value : JSON.stringify(value ?? "");
 }
 
 const isTall = (value) => (Array.isArray(value) ? value.some(isMap) : isMap(value) && Object.values(value).some(isTall));
@@ -120,7 +139,7 @@ const isTall = (value) => (Array.isArray(value) ? value.some(isMap) : isMap(valu
 // Writes an item of a block. What holds lists of mappings, and an item with a name, gets lines.
 function lines(key, value, indent, isBlock = isTall(value) || (typeof key === "number" && value.name)) {
   const head = typeof key === "number" ? "-" : `${written(key)}:`, gap = `\n${" ".repeat(indent + 2)}`;
-  if (!isBlock) return `${head} ${written(value)}`;
+  if (!isBlock) return `${head} ${written(value, key)}`;
   return head + (head === "-" ? " " : gap)
     + (isMap(value) ? Object.entries(value) : [...value.entries()]).map(([k, v]) => lines(k, v, indent + 2)).join(gap);
 }
@@ -133,7 +152,7 @@ function insert(text, node, key, value) {
     const isBlock = isList && isMap(value) && (isTall(value) || !last.node.isFlow) || undefined;
     return splice(text, end, end, `\n${" ".repeat(node.indent)}${lines(key, value, node.indent, isBlock)}`);
   }
-  const words = isList ? written(value) : `${written(key)}: ${written(value)}`;
+  const words = isList ? written(value) : `${written(key)}: ${written(value, key)}`;
   if (!last) return splice(text, node.start + 1, node.start + 1, words);
   const { end } = last.node, before = text.slice(lineStart(text, last.start), last.start), rest = text.slice(end, lineEnd(text, end));
   const [, comma] = rest.match(/^ *(,?) *(?:#.*)?$/) ?? [];
@@ -164,13 +183,14 @@ function replace(text, parent, { node, key, start, after }, value) {
     const end = lineEnd(text, node.end);
     return splice(text, start, end, lines(key, value, parent.indent).replace("\n", () => `${text.slice(node.end, end)}\n`));
   }
-  return splice(text, from, node.end, gap + written(value, text[node.start]));
+  return splice(text, from, node.end, gap + written(value, key, text[node.start]));
 }
 
 // Changes as little as gives the path this value.
 function edit(text, path, value) {
   const items = itemsAt(text, path), item = items.at(-1), { node } = item, parent = items.at(-2)?.node, old = node.value;
   const [step, ...rest] = path.slice(items.length - 1);
+  if (step !== undefined && node.isAlias) return replace(text, parent, item, changed(old, [step, ...rest], value));
   if (step !== undefined) {
     const inner = rest.reduceRight((v, key) => (typeof key === "number" ? [v] : { [key]: v }), value);
     if (old === null && !parent) return `${text}${/(^|\n)$/.test(text) ? "" : "\n"}${lines(step, inner, 0)}\n`;
@@ -183,7 +203,8 @@ function edit(text, path, value) {
   if (!node.items || old.constructor !== value.constructor || !keys.length) return replace(text, parent, item, value);
   const fewer = old.length > value.length ? old.findIndex((v, i) => !same(v, value[i])) : -1; // its comment goes with it
   if (fewer >= 0) return edit(edit(text, [...path, fewer]), path, value);
-  return [...new Set([...keys, ...node.items.map((i) => i.key)])].reduce((t, key) => edit(t, [...path, key], value[key]), text);
+  return [...new Set([...keys, ...node.items.map((i) => i.key)])].filter((key) => key !== MERGE && !same(old[key], value[key]))
+    .reduce((t, key) => edit(t, [...path, key], value[key]), text);
 }
 
 function changed(old, [step, ...rest], value) {
@@ -209,5 +230,6 @@ export function set(text, path, value) {
   } catch (error) {
     if (error instanceof Unsure && error.cause === "comment") throw error;
   }
-  throw new Unsure("The form is not sure how to write this.");
+  const isShared = itemsAt(text, path).some(({ node }) => node.isShared || node.items?.some((item) => item.key === MERGE));
+  throw new Unsure(isShared ? "A YAML anchor shares this with another place." : "The form is not sure how to write this.");
 }

@@ -29,11 +29,9 @@ void as_yaml_write(struct yaml_out *y, const json_t *value)
 
         (void)snprintf(number, sizeof number, "%lld", (long long)json_integer_value(value));
         yaml_out_text(y, number);
+    } else if (json_is_boolean(value)) {
+        yaml_out_choice(y, json_is_true(value) ? "yes" : "no");
     } else {
-        yaml_out_text(
-            y,
-            json_is_true(value)    ? "yes"
-            : json_is_false(value) ? "no"
-                                   : json_string_value(value));
+        yaml_out_text(y, json_string_value(value));
     }
 }

@@ -252,13 +252,11 @@ TEST(another_file_is_told_by_its_name)
     assert_non_null(strstr(told(), "a node file has no key \"networks\""));
 }
 
-TEST(aliases_tags_and_second_documents_are_refused)
+TEST(tags_and_second_documents_are_refused)
 {
     assert_null(parse("node: &a 1\ndata: *a\ncluster: !!map {}\n--- \nlinks: []\n"));
     assert_string_equal(
         told(),
-        "node.yaml:1:7: anchors are not supported; write the value where it is used\n"
-        "node.yaml:2:7: aliases are not supported; write the value again\n"
         "node.yaml:3:10: tags are not supported; write the value without one\n"
         "node.yaml:4:1: a second document begins here; expected one\n");
 }
@@ -412,7 +410,7 @@ int main(void)
         cmocka_unit_test(a_syntax_error_is_reported_with_its_position),
         cmocka_unit_test(another_file_is_told_by_its_name),
         cmocka_unit_test(errors_from_saving_and_pasting_are_reported_with_position_and_fix),
-        cmocka_unit_test(aliases_tags_and_second_documents_are_refused),
+        cmocka_unit_test(tags_and_second_documents_are_refused),
         cmocka_unit_test(deep_nesting_is_refused),
         cmocka_unit_test(too_many_values_are_refused),
         cmocka_unit_test(an_empty_file_is_refused),

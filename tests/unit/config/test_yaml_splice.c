@@ -104,7 +104,6 @@ TEST(flow_style_keeps_its_commas_right)
 
 TEST(what_cannot_be_done_is_refused)
 {
-    assert_null(yaml_splice_new(bytes_of_text("a: &x 1\nl: [*x]\n")));
     assert_null(yaml_splice_new(bytes_of_text("l: [\n")));
     assert_null(edit("l: [x]\n", "1"));
     assert_null(edit("l: [x]\n", "A"));

@@ -380,6 +380,13 @@ static bool make_settings(struct run *r)
 
     if (rv == WRITTEN_INVALID) {
         refuse(r->answer, OUTCOME_INVALID, problems->list[0].text, 0);
+    } else if (rv == WRITTEN_SHARED) {
+        refuse(
+            r->answer,
+            OUTCOME_CONFLICT,
+            "a YAML anchor shares this part of the settings with another; nothing is changed. Make "
+            "the change in the text of the settings",
+            0);
     } else if (rv == WRITTEN_UNEDITABLE) {
         refuse(
             r->answer,

@@ -30,9 +30,9 @@ static void write_condition(FILE *out, struct block_subject s)
     char hex[HEX_MAX];
 
     if (s.kind == BLOCK_DUID) {
-        (void)fprintf(out, "{duid: 0x%s}", hex_of(s, hex));
+        (void)fprintf(out, "{duid: \"0x%s\"}", hex_of(s, hex));
     } else if (s.kind == BLOCK_CLIENT_ID) {
-        (void)fprintf(out, "{option: {dhcp-client-identifier: 0x%s}}", hex_of(s, hex));
+        (void)fprintf(out, "{option: {dhcp-client-identifier: \"0x%s\"}}", hex_of(s, hex));
     } else {
         (void)fprintf(out, "{hw-address-prefix: \"%s\"}", hex_of(s, hex));
     }
@@ -75,7 +75,11 @@ static unsigned rank_of(const struct settings *all, const struct class_block *li
 }
 
 /* Returns @source without the block @b, malloc()ed; or NULL. */
-static char *edit(struct bytes source, const struct settings *all, const struct class_block *b)
+static char *edit(
+    struct bytes source,
+    const struct settings *all,
+    const struct class_block *b,
+    bool *ret_is_shared)
 {
     char *match = NULL;
     size_t size = 0;
@@ -98,6 +102,7 @@ static char *edit(struct bytes source, const struct settings *all, const struct 
         } else {
             yaml_splice_replace(s, classes, b->class, NULL);
         }
+        *ret_is_shared = yaml_splice_has_met_anchor(s);
         text = yaml_splice_end(s);
     }
     free(match);
@@ -134,7 +139,7 @@ json_t *class_unblock(
     json_t *current = change_set_read_settings(request, answer), *result = NULL;
     struct http_request with_text = *request;
     struct class_block b = { 0 };
-    bool is_found = false;
+    bool is_found = false, is_shared = false;
 
     with_text.body = bytes_of_text(member_text(current, "source"));
 
@@ -144,7 +149,7 @@ json_t *class_unblock(
         is_found = is_subject(&b, subject);
     }
 
-    char *text = is_found ? edit(with_text.body, &file->value, &b) : NULL;
+    char *text = is_found ? edit(with_text.body, &file->value, &b, &is_shared) : NULL;
 
     if (text != NULL) {
         result =
@@ -153,7 +158,10 @@ json_t *class_unblock(
         http_problem(
             answer,
             MHD_HTTP_CONFLICT,
-            "the block cannot be taken out of the settings automatically; edit its class there",
+            is_shared ? "a YAML anchor shares this block with another part of the settings; edit "
+                        "its class there"
+                      : "the block cannot be taken out of the settings automatically; edit its "
+                        "class there",
             NULL);
     }
     free(text);

@@ -39,7 +39,7 @@ static json_t *readable_option(const struct option_value *o, const struct option
     if (spec == NULL || option_by_name(spec->name) != spec || o->forced) {
         return NULL;
     }
-    return o->withheld ? json_pack("{s:s}", "send", "no") : reservation_option_addresses(o);
+    return o->withheld ? json_pack("{s:b}", "send", false) : reservation_option_addresses(o);
 }
 
 /* A name could also mean the option of DHCPv6, so a reservation for both families keeps codes. */

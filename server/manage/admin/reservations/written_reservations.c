@@ -496,7 +496,7 @@ static bool append_items(
 }
 
 /* Returns the edited text, or NULL. */
-static char *write_text(struct written_reservations *w, bool is_literal)
+static char *write_text(struct written_reservations *w, bool is_literal, bool *ret_is_shared)
 {
     if (w->n_edits == 0) {
         return strndup((const char *)w->text.at, w->text.n);
@@ -516,6 +516,8 @@ static char *write_text(struct written_reservations *w, bool is_literal)
         is_good = append_items(w, s, &w->edits[i], n, is_literal);
     }
 
+    *ret_is_shared = s != NULL && yaml_splice_has_met_anchor(s);
+
     char *text = s == NULL ? NULL : yaml_splice_end(s);
 
     if (!is_good) {
@@ -532,9 +534,10 @@ static int attempt(
     char **ret_text,
     struct settings_file **ret_file)
 {
-    char *text = write_text(w, is_literal);
+    bool is_shared = false;
+    char *text = write_text(w, is_literal, &is_shared);
     struct settings_file *file = NULL;
-    int r = WRITTEN_UNEDITABLE;
+    int r = is_shared ? WRITTEN_SHARED : WRITTEN_UNEDITABLE;
 
     problems->n = 0;
     if (text != NULL) {

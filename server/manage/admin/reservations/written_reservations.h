@@ -41,6 +41,7 @@ int written_reservations_rest(struct written_reservations *w, struct network_map
 enum written_outcome {
     WRITTEN_INVALID = 1,    /* the new settings have errors; see the problems */
     WRITTEN_UNEDITABLE = 2, /* the edited text does not say what it should */
+    WRITTEN_SHARED = 3,     /* a YAML anchor shares the place with others */
 };
 
 /* Makes the new text, which the caller frees, and parses it. Also returns a written_outcome. */

@@ -241,7 +241,7 @@ static void write_cluster(struct yaml_out *y, const struct node_config *c)
     yaml_out_text(y, "cluster");
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "name", node_text(c->cluster));
-    yaml_out_pair(y, "join", c->joins ? "yes" : NULL);
+    yaml_out_switch(y, "join", c->joins ? "yes" : NULL);
     yaml_out_pair(y, "listen", node_text(c->listen));
     write_tls(y, &c->tls);
     yaml_out_text(y, "members");
@@ -363,7 +363,7 @@ static void write_receiver(struct yaml_out *y, const struct node_receiver *r)
     write_if_set(y, node_receiver_key(r), r->url_file.n > 0 ? r->url_file : r->target);
     write_if_set(y, "server", r->server);
     if (r->uses_tls != node_receiver_tls_default(r)) {
-        yaml_out_pair(y, "tls", r->uses_tls ? "yes" : "no");
+        yaml_out_switch(y, "tls", r->uses_tls ? "yes" : "no");
     }
     write_if_set(y, "from", r->from);
     write_if_set(y, "hello", r->hello);
@@ -371,7 +371,7 @@ static void write_receiver(struct yaml_out *y, const struct node_receiver *r)
     write_if_set(y, "password-file", r->password_file);
     write_if_set(y, "token-file", r->token_file);
     write_if_set(y, "ca", r->ca);
-    yaml_out_pair(y, "host-names", r->takes_host_names ? "yes" : NULL);
+    yaml_out_switch(y, "host-names", r->takes_host_names ? "yes" : NULL);
     yaml_out_pair(y, "only", r->only == RECEIVER_ONLY_CRITICAL ? "critical" : NULL);
     if (r->also.n > 0) {
         write_event_kinds(y, node_text(r->also));
