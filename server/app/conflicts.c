@@ -275,11 +275,14 @@ void app_conflicts_tick(struct app *a)
 
 bool app_probe(const struct app *a, unsigned link, struct probe *p)
 {
+    const struct subnet *subnet = network_map_subnet_of(store_map(a->store), p->address, NULL);
+    const bool has_network_address = subnet != NULL && subnet->prefix.length < 31; /* RFC 3021 */
     const struct neighbour_link target = {
         .link = udp_link_state(a->udp, link),
         .own = udp_own_addresses(a->udp),
         /* No host checks a service address, and Linux's proxy ARP does not answer 0.0.0.0. */
         .sender = p->skips_own ? IP4_ANY : arp_sender(a, link, p->address),
+        .decoy = has_network_address && !p->skips_own ? subnet->prefix.network : IP4_ANY,
     };
 
     return neighbours_probe(a->neighbours, &target, p);

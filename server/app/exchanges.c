@@ -9,9 +9,26 @@ static void reply(
     udp_send(((struct app *)data)->udp, arrival, route, bytes);
 }
 
+/* A relay may forward from a subnet to which this node is attached. ARP then finds more hosts than
+ * a ping does, and a rush of pings would fill the kernel's neighbour table. */
 static bool start_probe(void *data, const struct arrival *arrival, struct probe *p)
 {
-    return app_probe(data, arrival->link, p);
+    const struct app *a = data;
+    const struct subnet *subnet = network_map_subnet_of(store_map(a->store), p->address, NULL);
+    const bool prefers_arp = p->kind == PROBE_ICMP && subnet != NULL &&
+                             subnet->conflict_detection != CONFLICT_DETECTION_ICMP;
+
+    for (unsigned i = 0; prefers_arp && i < a->file->value.n_links; i++) {
+        const struct link_state *link = udp_link_state(a->udp, i);
+
+        if (link->is_up && link->is_ethernet && link->is_segment &&
+            !ip4_is_any(udp_local_in(a->udp, i, subnet->prefix))) {
+            p->kind = PROBE_ARP;
+            p->control = IP_NONE;
+            return app_probe(a, i, p);
+        }
+    }
+    return app_probe(a, arrival->link, p);
 }
 
 static void withdraw(void *data, struct probe *p)

@@ -45,13 +45,13 @@ struct one_node {
     bool loses_link;         /* the link goes down during a probe */
     bool filters_pings;      /* no relay answers a ping */
     unsigned n_probes;       /* waiting for one_node_probed() */
-    struct probe *probes[PROBES_MAX];
+    struct probe *probes[EXCHANGES_MAX];
 
     const struct prefix_table *reported; /* see renumber6_value() */
 
     bool has_peers;    /* addresses must be claimed from the other nodes */
     unsigned n_claims; /* waiting for one_node_claimed() */
-    struct claim *claims[PROBES_MAX];
+    struct claim *claims[EXCHANGES_MAX];
 
     bool is_cut_off; /* the test itself must call one_node_confirm() */
     struct confirmation_list confirmations;

@@ -41,6 +41,14 @@ class Squatter:
             self.leave(address)
 
 
+def add_proxy(lab, address="192.168.77.250"):
+    """A host that answers ARP for every address of the LAN."""
+    proxy = Squatter(lab, "proxy", "02:00:00:00:fd:09")
+    lab.run_in(proxy.namespace, "sh", "-ec", "cd /proc/sys/net/ipv4; echo 1 > ip_forward; echo 1 > conf/eth0/proxy_arp_pvlan")
+    proxy.take(address)
+    return proxy
+
+
 def conflicts(node):
     return [p for p in node.status()["network_problems"] if p["kind"] == "address-conflict"]
 

@@ -8,7 +8,7 @@ import time
 import pytest
 from conftest import ask_for_text, offline_ca_lab, serving_with_offline_ca
 from lab import PATIENCE_S, wait_for
-from squatters import SERVICE, WITH_SERVICE, Squatter, conflicts
+from squatters import SERVICE, WITH_SERVICE, Squatter, add_proxy, conflicts
 from stopwatch import Stopwatch
 
 ROUTER = "192.168.77.254"
@@ -83,14 +83,6 @@ def test_two_machines_with_the_address_of_a_router_are_both_named(lab, stranger)
         with stranger.having(ROUTER):
             assert wait_for(lambda: is_told(lab, ROUTER, stranger.mac, router.mac))
     assert wait_for(lambda: not any(conflicts(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
-
-
-def add_proxy(lab):
-    """A host that answers ARP for every address of the LAN."""
-    proxy = Squatter(lab, "proxy", "02:00:00:00:fd:09")
-    lab.run_in(proxy.namespace, "sh", "-ec", "cd /proc/sys/net/ipv4; echo 1 > ip_forward; echo 1 > conf/eth0/proxy_arp_pvlan")
-    proxy.take("192.168.77.250")
-    return proxy
 
 
 def test_what_is_right_raises_nothing(lab):

@@ -12,8 +12,8 @@
  * After a power cut, more clients ask in a second than the cluster can serve, and a client whose
  * message is dropped retransmits only seconds later. So a node that falls behind keeps reading its
  * sockets, queues the messages that are its to answer, and dequeues them as fast as the log stores
- * leases. Renewals are never queued, and known clients go before unknown ones. A retransmission
- * keeps the position of the client's earlier message.
+ * leases and probes end. Renewals are never queued, and known clients go before unknown ones. A
+ * retransmission keeps the position of the client's earlier message.
  *
  * By the time that a dropped client retransmits, all nodes would answer it, and its offer may have
  * been evicted, which earns it a NAK. A node that reads late withholds its reachability reports, or
@@ -105,14 +105,23 @@ static bool is_of_known(enum backlog_queue queue)
     return queue < BACKLOG_UNKNOWN_REQUEST;
 }
 
-static bool has_capacity_in(const struct waiting_table *t, enum backlog_queue queue)
+static bool is_below_limit(unsigned n, unsigned n_unknown, enum backlog_queue queue)
 {
-    return t->n < KNOWN_MAX && (is_of_known(queue) || t->n_unknown < UNKNOWN_WAITING_MAX);
+    return n < KNOWN_MAX && (is_of_known(queue) || n_unknown < UNKNOWN_WAITING_MAX);
 }
 
 static bool has_capacity(const struct exchanges *x, enum backlog_queue queue)
 {
-    return has_capacity_in(x->waiting, queue) && has_capacity_in(x->claiming, queue);
+    unsigned n = x->claiming->n;
+    unsigned n_unknown = x->claiming->n_unknown;
+
+    /* A DISCOVER goes on from its claim to its probe, and must find a slot there. */
+    if (queue == BACKLOG_KNOWN_DISCOVER || queue == BACKLOG_UNKNOWN_DISCOVER) {
+        n += x->probing->n;
+        n_unknown += x->probing->n_unknown;
+    }
+    return is_below_limit(x->waiting->n, x->waiting->n_unknown, queue) &&
+           is_below_limit(n, n_unknown, queue);
 }
 
 bool exchanges_have_backlog(const struct exchanges *x)

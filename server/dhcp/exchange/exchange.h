@@ -100,8 +100,7 @@ enum {
     BACKLOG_LONG = 1024,          /* with so many queued, peers' clients are only counted */
     CLAIMED_MAX = 65536,          /* addresses claimed by any node within OFFERS_LIFE_MS */
     PROBE_WAIT_MS = 200,
-    PROBE_BUDGET_MS = 450, /* total time for all probes before one OFFER */
-    PROBE_WAIT_MIN_MS = 50,
+    PROBES6_MAX = 48,     /* running probes for DHCPv6; further clients have to retransmit */
     QUARANTINES_MAX = 64, /* Quarantine commands waiting for the log */
 };
 
@@ -109,7 +108,7 @@ enum {
     X(probes)            /* conflict probes started */                         \
     X(probes_clear)      /* probes without an answer */                        \
     X(probes_in_use)     /* probes with an answer: event=address-conflict */   \
-    X(probes_impossible) /* not probed: too many at once, no time, no link */  \
+    X(probes_impossible) /* not probed, or the probe could tell nothing */     \
     X(quarantined)       /* addresses quarantined after a probe */             \
     X(rogue_replies)     /* replies seen from rogue servers */                 \
     X(packets_invalid)   /* dropped by conflict, rogue and router detection */ \

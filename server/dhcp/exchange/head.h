@@ -92,7 +92,7 @@ struct waiting {
     struct waiting *next; /* in its bucket, or in the free list */
     struct proposal proposal;
     struct confirmation confirmation;
-    struct instant began; /* when the command was proposed, or probing began */
+    struct instant began; /* when it began to wait, or its command was proposed */
     int64_t elapsed_ms;   /* how long the client has waited (struct turn) */
     struct decision decision;
     struct arrival arrival;

@@ -9,16 +9,19 @@
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 #include "base/err.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "base/own.h"
 #include "server/dhcp/io/nd.h"
 #include "server/dhcp/io/nd_packet.h"
 #include "server/dhcp/io/poll_again.h"
 #include "server/dhcp/io/raw.h"
+#include "server/dhcp/io/udp_socket.h"
 
 /*
  * Neighbor Solicitations come from the node's link-local address, because from `::` they would make
@@ -26,27 +29,46 @@
  *
  * The control of a probe is a host that is known to be present, such as the relay. Silence counts
  * only if the control answers.
+ *
+ * The decoy is an address that no host can have. It exposes a router with proxy ARP, or a gateway
+ * that answers every ping. Whoever answers for an address is asked for the decoy, and then for the
+ * address again. Answers come in order, so the second one shows without a wait that the decoy got
+ * none.
  */
 
 enum {
     READS_PER_TURN = 64,
     PACKET_MAX = 256,
+    BUCKETS = 2048,
+    SOCKET_BUFFER = 2 << 20, /* for the packets of a few thousand probes that begin at once */
 };
 
+/* An address for which a probe awaits an answer. */
+struct awaited {
+    LIST_ENTRY(awaited) link;
+    struct ip address; /* n == 0: nothing is awaited, and it is in no bucket */
+    struct running_probe *of;
+    uint64_t serial; /* of the last answer that it has seen, or that came before it began */
+};
+
+LIST_HEAD(bucket, awaited);
+
 struct running_probe {
-    struct probe *probe; /* NULL: the slot is free */
+    struct probe *probe; /* NULL: it is in the free list */
+    SLIST_ENTRY(running_probe) free;
     uv_timer_t timer;
     struct neighbours *all;
-    unsigned index; /* of the interface; 0: none */
-    char name[IFNAMSIZ];
-    bool is_ethernet;
-    uint8_t mac[PROBE_MAC_SIZE];
-    struct ip4 sender;
+    struct link_state link; /* without its addresses; `index` may be 0 */
     const struct own_addresses *own;
-    bool is_own;     /* the address belongs to this host */
-    bool has_failed; /* a request could not be sent */
-    bool has_control_answered;
-    unsigned left_ms; /* of the wait, after the running timer */
+    struct ip4 sender;
+    struct ip4 decoy_address;
+    struct awaited target, control, decoy;
+    bool is_own;               /* the address belongs to this host */
+    bool has_failed;           /* a request could not be sent */
+    bool has_responder;        /* somebody has answered, and is being asked for the decoy */
+    bool is_responder_false;   /* it has answered for the decoy too */
+    struct hardware responder; /* n == 0 for a ping */
+    unsigned left_ms;          /* of the wait, after the running timer */
 };
 
 struct neighbours {
@@ -55,14 +77,61 @@ struct neighbours {
     int icmp6;     /* -1 until the first IPv6 probe */
     uv_poll_t arp_poll, icmp_poll, icmp6_poll;
     uint16_t echo_id, echo_sequence;
-    struct running_probe running[PROBES_MAX];
+    uint64_t serial;                  /* counts the answers */
+    SLIST_HEAD(, running_probe) free; /* kept for reuse, because the loop knows their timers */
+    struct bucket buckets[BUCKETS];
 };
+
+/* ---- The index of awaited answers */
+
+static struct bucket *bucket_of(struct neighbours *n, struct ip address)
+{
+    return &n->buckets[hash64(ip_bytes(&address), n->echo_id) % BUCKETS];
+}
+
+static void await(struct running_probe *q, struct awaited *a, struct ip address)
+{
+    a->address = address;
+    a->of = q;
+    a->serial = q->all->serial;
+    if (address.n > 0) {
+        LIST_INSERT_HEAD(bucket_of(q->all, address), a, link);
+    }
+}
+
+static bool is_awaited(const struct awaited *a)
+{
+    return a->address.n > 0;
+}
+
+static void stop_awaiting(struct awaited *a)
+{
+    if (is_awaited(a)) {
+        LIST_REMOVE(a, link);
+        a->address = IP_NONE;
+    }
+}
+
+static void release(struct running_probe *q)
+{
+    (void)uv_timer_stop(&q->timer);
+    stop_awaiting(&q->target);
+    stop_awaiting(&q->control);
+    stop_awaiting(&q->decoy);
+    q->probe = NULL;
+    SLIST_INSERT_HEAD(&q->all->free, q, free);
+}
 
 /* ---- Sending. A lost request is treated like a missing reply. */
 
-static void broadcast_arp(
-    const struct neighbours *n, unsigned index, const uint8_t packet[PROBE_ARP_SIZE])
+/* Sends @packet to the MAC address @mac, or by broadcast if that is NULL. */
+static bool send_arp(
+    const struct neighbours *n,
+    unsigned index,
+    const uint8_t *mac,
+    const uint8_t packet[PROBE_ARP_SIZE])
 {
+    static const uint8_t broadcast[PROBE_MAC_SIZE] = { 0xff, 0xff, 0xff, 0xff, 0xff, 0xff };
     struct sockaddr_ll to = {
         .sll_family = AF_PACKET,
         .sll_protocol = htons(ETHERTYPE_ARP),
@@ -70,16 +139,18 @@ static void broadcast_arp(
         .sll_halen = PROBE_MAC_SIZE,
     };
 
-    memset(to.sll_addr, 0xff, PROBE_MAC_SIZE);
-    (void)sendto(n->arp, packet, PROBE_ARP_SIZE, 0, (const struct sockaddr *)&to, sizeof to);
+    memcpy(to.sll_addr, mac == NULL ? broadcast : mac, PROBE_MAC_SIZE);
+    return sendto(n->arp, packet, PROBE_ARP_SIZE, 0, (const struct sockaddr *)&to, sizeof to) >= 0;
 }
 
-static void send_arp(const struct neighbours *n, const struct running_probe *q)
+/* Linux's proxy ARP delays its answers to broadcasts, but not to requests that are sent to it. */
+static bool send_arp_request(const struct running_probe *q, struct ip4 address)
 {
+    const bool is_for_responder = q->has_responder && !q->is_responder_false;
     uint8_t packet[PROBE_ARP_SIZE];
 
-    probe_request_build(packet, q->mac, q->sender, q->probe->address);
-    broadcast_arp(n, q->index, packet);
+    probe_request_build(packet, q->link.mac, q->sender, address);
+    return send_arp(q->all, q->link.index, is_for_responder ? q->responder.address : NULL, packet);
 }
 
 void neighbours_announce(
@@ -89,7 +160,7 @@ void neighbours_announce(
 
     if (link->is_ethernet) {
         probe_announcement_build(packet, link->mac, address);
-        broadcast_arp(n, link->index, packet);
+        (void)send_arp(n, link->index, NULL, packet);
     }
 }
 
@@ -103,7 +174,7 @@ void neighbours_send_arp_request(
 
     if (link->is_ethernet) {
         probe_request_build(packet, link->mac, sender, address);
-        broadcast_arp(n, link->index, packet);
+        (void)send_arp(n, link->index, NULL, packet);
     }
 }
 
@@ -121,7 +192,7 @@ static bool send_echo(struct neighbours *n, struct ip4 address)
 
 static bool send6(const struct running_probe *q, struct ip6 address, struct bytes packet)
 {
-    struct sockaddr_in6 to = { .sin6_family = AF_INET6, .sin6_scope_id = q->index };
+    struct sockaddr_in6 to = { .sin6_family = AF_INET6, .sin6_scope_id = q->link.index };
 
     memcpy(&to.sin6_addr, address.octets, IP6_SIZE);
     return sendto(q->all->icmp6, packet.at, packet.n, 0, (const struct sockaddr *)&to, sizeof to) >=
@@ -145,21 +216,20 @@ static bool send_solicitation(const struct running_probe *q, struct ip6 target)
 
     return setsockopt(
                q->all->icmp6, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, &asks_own, sizeof asks_own) == 0 &&
-           send6(q, nd_group_of(target), nd_probe_build(packet, q->mac, target));
+           send6(q, nd_group_of(target), nd_probe_build(packet, q->link.mac, target));
 }
 
 static bool send_request(const struct running_probe *q, struct ip address)
 {
     switch (q->probe->kind) {
     case PROBE_ARP:
-        send_arp(q->all, q);
-        return true;
+        return send_arp_request(q, ip_as4(address));
     case PROBE_ICMP:
         return send_echo(q->all, ip_as4(address));
     case PROBE_ND:
         return send_solicitation(q, ip_as6(address));
     case PROBE_ICMP6:
-        if (q->is_ethernet) {
+        if (q->link.is_ethernet) {
             (void)send_solicitation(q, ip_as6(address));
         }
         return send_echo6(q, ip_as6(address));
@@ -181,7 +251,7 @@ static struct ip target_of(const struct probe *p)
 
 static bool send_requests(const struct running_probe *q)
 {
-    if (q->probe->control.n > 0 && !q->has_control_answered) {
+    if (is_awaited(&q->control)) {
         (void)send_request(q, q->probe->control);
     }
     return send_request(q, target_of(q->probe));
@@ -193,8 +263,7 @@ static void finish(struct running_probe *q, const struct probe_result *result)
 {
     struct probe *p = q->probe;
 
-    (void)uv_timer_stop(&q->timer);
-    q->probe = NULL;
+    release(q);
     p->done(p, result);
 }
 
@@ -202,38 +271,82 @@ static struct hardware hardware_of(const struct running_probe *q)
 {
     struct hardware h = { .type = 1, .n = PROBE_MAC_SIZE };
 
-    memcpy(h.address, q->mac, sizeof q->mac);
+    memcpy(h.address, q->link.mac, sizeof q->link.mac);
     return h;
 }
 
-/* Returns whether a reply for @replied on interface @index answers the request of @q for
- * @probed. */
-static bool is_answer_to(
-    const struct running_probe *q, struct ip probed, unsigned index, struct ip replied)
+/* Somebody's claim to use an address. */
+struct answer {
+    struct ip address;
+    unsigned index;           /* of the interface; 0: any */
+    struct hardware hardware; /* n == 0: unknown */
+};
+
+static bool is_answer_to(const struct awaited *a, const struct answer *answer)
 {
-    if (!ip_equal(probed, replied)) {
+    const struct running_probe *q = a->of;
+
+    if (!ip_equal(a->address, answer->address)) {
         return false;
     }
-    if (ip_is6(replied)) { /* a link-local address may exist on every link */
-        return !ip6_is_link_local(ip_as6(replied)) || index == 0 || index == q->index;
+    if (ip_is6(a->address)) { /* a link-local address may exist on every link */
+        return !ip6_is_link_local(ip_as6(a->address)) || answer->index == 0 ||
+               answer->index == q->link.index;
     }
-    return index == (q->probe->kind == PROBE_ICMP ? 0 : q->index);
+    return answer->index == (q->probe->kind == PROBE_ICMP ? 0 : q->link.index);
 }
 
-/* Finishes all probes for @address as "in use". @index is the interface; 0: any. */
-static void finish_in_use(
-    struct neighbours *n, unsigned index, struct ip address, const struct hardware *hardware)
+static bool is_of_responder(const struct running_probe *q, const struct answer *answer)
 {
-    struct probe_result result = { .is_in_use = true, .hardware = *hardware };
+    return bytes_equal(hardware_address(&q->responder), hardware_address(&answer->hardware));
+}
 
-    for (unsigned i = 0; i < PROBES_MAX; i++) {
-        struct running_probe *q = &n->running[i];
-        bool is_meant = q->probe != NULL && is_answer_to(q, target_of(q->probe), index, address);
+static void ask_for_decoy(struct running_probe *q, const struct hardware *responder)
+{
+    q->has_responder = true;
+    q->responder = *responder;
+    await(q, &q->decoy, ip_of4(q->decoy_address));
+    (void)send_request(q, q->decoy.address);
+    (void)send_request(q, q->target.address);
+}
 
-        q->has_control_answered |=
-            q->probe != NULL && is_answer_to(q, q->probe->control, index, address);
-        if (is_meant && !own_addresses_have_mac(q->own, hardware_address(hardware))) {
-            finish(q, &result);
+/* Notes an answer for the address of @a. Returns whether that proves the probed address in use. */
+static bool note_answer(struct awaited *a, const struct answer *answer)
+{
+    struct running_probe *q = a->of;
+
+    if (a == &q->control) {
+        stop_awaiting(a);
+    } else if (a == &q->decoy && is_of_responder(q, answer)) {
+        q->is_responder_false = true;
+        stop_awaiting(a);
+    }
+    if (a != &q->target || own_addresses_have_mac(q->own, hardware_address(&answer->hardware))) {
+        return false;
+    }
+    if (!q->has_responder && !ip4_is_any(q->decoy_address)) {
+        ask_for_decoy(q, &answer->hardware);
+        return false;
+    }
+    return !q->is_responder_false || !is_of_responder(q, answer);
+}
+
+/* Passes @answer to all probes that await it. */
+static void take_answer(struct neighbours *n, const struct answer *answer)
+{
+    const struct probe_result result = { .is_in_use = true, .hardware = answer->hardware };
+    const struct bucket *bucket = bucket_of(n, answer->address);
+    const uint64_t serial = ++n->serial;
+
+    for (struct awaited *a = LIST_FIRST(bucket), *next = NULL; a != NULL; a = next) {
+        next = LIST_NEXT(a, link);
+        if (a->serial == serial || !is_answer_to(a, answer)) {
+            continue;
+        }
+        a->serial = serial;
+        if (note_answer(a, answer)) {
+            finish(a->of, &result);
+            next = LIST_FIRST(bucket); /* `done` may have started or cancelled any probe */
         }
     }
 }
@@ -254,7 +367,7 @@ static void read_arp(struct neighbours *n)
             return;
         }
         if (probe_arp_parse(bytes_of(packet, (size_t)size), &claim)) {
-            finish_in_use(n, index, ip_of4(claim.address), &claim.hardware);
+            take_answer(n, &(struct answer){ ip_of4(claim.address), index, claim.hardware });
             n->ops.received(n->ops.data, index, &claim);
         } else {
             n->ops.dropped(n->ops.data);
@@ -264,7 +377,6 @@ static void read_arp(struct neighbours *n)
 
 static void read_icmp(struct neighbours *n)
 {
-    const struct hardware unseen = { .n = 0 };
     uint8_t packet[PACKET_MAX];
 
     for (unsigned i = 0; i < READS_PER_TURN; i++) {
@@ -275,7 +387,7 @@ static void read_icmp(struct neighbours *n)
             return;
         }
         if (probe_echo_parse(bytes_of(packet, (size_t)size), n->echo_id, &source)) {
-            finish_in_use(n, 0, ip_of4(source), &unseen);
+            take_answer(n, &(struct answer){ .address = ip_of4(source) });
         }
     }
 }
@@ -292,7 +404,7 @@ static void read_icmp6(struct neighbours *n)
 
         if (nd_probe_parse(a.packet, a.hop_limit, &target, &responder) ||
             nd_echo_parse(a.packet, n->echo_id, &target)) {
-            finish_in_use(n, a.index, ip_of6(target), &responder);
+            take_answer(n, &(struct answer){ ip_of6(target), a.index, responder });
         } else if (a.packet.n > 0 && a.packet.at[0] == ND_NEIGHBOUR_ADVERTISEMENT) {
             n->ops.dropped(n->ops.data);
         }
@@ -358,28 +470,41 @@ static void on_timer(uv_timer_t *timer)
     if (!q->is_own && is_answered(q)) {
         return;
     }
-    result.was_cut = !q->is_own && q->name[0] != '\0' && !link_is_up(q->all->icmp, q->name);
-    result.is_inconclusive = q->has_failed || (q->probe->control.n > 0 && !q->has_control_answered);
+    result.was_cut =
+        !q->is_own && q->link.name[0] != '\0' && !link_is_up(q->all->icmp, q->link.name);
+    /* A host's own ARP reply would arrive beside the proxy's, but its echo reply would not. */
+    result.is_inconclusive = q->has_failed || is_awaited(&q->control) ||
+                             (q->is_responder_false && q->probe->kind == PROBE_ICMP);
     if (q->left_ms > 0 && !result.was_cut) {
         send_and_wait(q);
         return;
     }
     if (q->is_own) {
         result.hardware = hardware_of(q);
+    } else if (q->has_responder && !q->is_responder_false) { /* its second answer was lost */
+        result = (struct probe_result){ .is_in_use = true, .hardware = q->responder };
     }
     finish(q, &result);
 }
 
 /* ---- Starting probes */
 
-static struct running_probe *free_slot(struct neighbours *n)
+/* Returns a slot that is in no list and awaits nothing, or NULL if memory is short. */
+static struct running_probe *take_slot(struct neighbours *n)
 {
-    for (unsigned i = 0; i < PROBES_MAX; i++) {
-        if (n->running[i].probe == NULL) {
-            return &n->running[i];
-        }
+    struct running_probe *q = SLIST_FIRST(&n->free);
+
+    if (q != NULL) {
+        SLIST_REMOVE_HEAD(&n->free, free);
+        return q;
     }
-    return NULL;
+    q = calloc(1, sizeof *q);
+    if (q != NULL) {
+        (void)uv_timer_init(n->arp_poll.loop, &q->timer); /* cannot fail */
+        q->timer.data = q;
+        q->all = n;
+    }
+    return q;
 }
 
 /* Opens the ICMPv6 socket on first use: most clusters have no IPv6, and some kernels lack it. */
@@ -407,23 +532,28 @@ static bool has_icmp6(struct neighbours *n)
 bool neighbours_probe(struct neighbours *n, const struct neighbour_link *where, struct probe *p)
 {
     static const struct link_state no_link;
-    struct running_probe *q = free_slot(n);
     const struct link_state *link = where->link != NULL ? where->link : &no_link;
     bool needs_ethernet = p->kind == PROBE_ARP || p->kind == PROBE_ND;
 
-    if (q == NULL || (needs_ethernet && (!link->is_up || !link->is_ethernet)) ||
+    if ((needs_ethernet && (!link->is_up || !link->is_ethernet)) ||
         (is_of_ipv6(p) && !has_icmp6(n))) {
         return false;
     }
+
+    struct running_probe *q = take_slot(n);
+
+    if (q == NULL) {
+        return false;
+    }
     q->probe = p;
-    q->has_failed = false;
-    q->has_control_answered = false;
-    q->index = link->index;
-    q->sender = where->sender;
+    q->link = *link;
+    q->link.addresses = NULL;
     q->own = where->own;
-    q->is_ethernet = link->is_ethernet;
-    memcpy(q->name, link->name, sizeof q->name);
-    memcpy(q->mac, link->mac, sizeof q->mac);
+    q->sender = where->sender;
+    q->decoy_address = where->decoy;
+    q->has_failed = q->has_responder = q->is_responder_false = false;
+    await(q, &q->target, target_of(p));
+    await(q, &q->control, p->control);
     q->is_own = !is_of_ipv6(p) && !p->skips_own && own_addresses_contain(where->own, p->address);
     q->left_ms = q->is_own ? 0 : p->wait_ms;
     if (q->is_own) {
@@ -431,8 +561,9 @@ bool neighbours_probe(struct neighbours *n, const struct neighbour_link *where, 
     } else {
         send_and_wait(q);
     }
-    if (q->has_failed && (p->kind == PROBE_ND || (p->kind == PROBE_ICMP6 && !q->is_ethernet))) {
-        neighbours_cancel(n, p);
+    if (q->has_failed &&
+        (p->kind == PROBE_ND || (p->kind == PROBE_ICMP6 && !q->link.is_ethernet))) {
+        release(q);
         return false;
     }
     return true;
@@ -440,11 +571,13 @@ bool neighbours_probe(struct neighbours *n, const struct neighbour_link *where, 
 
 void neighbours_cancel(struct neighbours *n, const struct probe *p)
 {
-    for (unsigned i = 0; i < PROBES_MAX; i++) {
-        if (n->running[i].probe == p) {
-            (void)uv_timer_stop(&n->running[i].timer);
-            n->running[i].probe = NULL;
-        }
+    struct awaited *a = LIST_FIRST(bucket_of(n, target_of(p)));
+
+    while (a != NULL && a->of->probe != p) {
+        a = LIST_NEXT(a, link);
+    }
+    if (a != NULL) {
+        release(a->of);
     }
 }
 
@@ -508,13 +641,8 @@ static bool start(struct neighbours *n, uv_loop_t *loop)
 {
     n->arp_poll.data = n;
     n->icmp_poll.data = n;
-    for (unsigned i = 0; i < PROBES_MAX; i++) {
-        n->running[i].all = n;
-        n->running[i].timer.data = &n->running[i];
-        if (uv_timer_init(loop, &n->running[i].timer) != 0) {
-            return false;
-        }
-    }
+    udp_socket_set_buffers(n->arp, SOCKET_BUFFER);
+    udp_socket_set_buffers(n->icmp, SOCKET_BUFFER);
     return uv_poll_init(loop, &n->arp_poll, n->arp) == 0 &&
            uv_poll_init(loop, &n->icmp_poll, n->icmp) == 0 &&
            uv_poll_start(&n->arp_poll, UV_READABLE, on_arp) == 0 &&

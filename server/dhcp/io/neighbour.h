@@ -12,7 +12,7 @@
  * on a link, or by ICMP echo (ping) behind a relay. Also sends gratuitous ARP. Single-threaded.
  *
  * Owns a packet socket for ARP, a raw ICMP socket of each family, and a timer per probe. A probe is
- * retransmitted until its wait is over.
+ * retransmitted until its wait is over. Any number may run at once, each at a constant cost.
  */
 struct neighbours;
 
@@ -41,9 +41,10 @@ struct neighbour_link {
     const struct link_state *link;   /* may be NULL for PROBE_ICMP6 */
     const struct own_addresses *own; /* this host's addresses count as in use */
     struct ip4 sender;               /* of ARP requests */
+    struct ip4 decoy; /* an address that no host can have, in the probed subnet; or IP4_ANY */
 };
 
-/* Starts the probe @p. Returns false if PROBES_MAX are in progress, if ARP or ND is needed and the
+/* Starts the probe @p. Returns false if memory is short, if ARP or ND is needed and the
  * link is down or not Ethernet, or if an IPv6 probe cannot be sent. */
 bool neighbours_probe(struct neighbours *n, const struct neighbour_link *where, struct probe *p);
 

@@ -64,6 +64,12 @@ static void set_buffer(int fd, int forced_option, int option, unsigned max)
     }
 }
 
+void udp_socket_set_buffers(int fd, unsigned max)
+{
+    set_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF, max);
+    set_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF, max);
+}
+
 bool udp_socket_is_broadcast(struct ip4 address)
 {
     const struct sockaddr_in to = { .sin_family = AF_INET, .sin_addr = { htonl(address.value) } };

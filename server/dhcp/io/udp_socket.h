@@ -58,6 +58,9 @@ bool udp_socket_is_broadcast(struct ip4 address);
 /* Enlarges the receive buffer of any socket @fd to UDP_RECEIVE_BUFFER, or less on a small host. */
 void udp_socket_widen(int fd);
 
+/* Sets both buffers of any socket @fd to @max bytes, or less on a small host. */
+void udp_socket_set_buffers(int fd, unsigned max);
+
 /* Returns the kernel's wall-clock timestamp in @header; 0: there is none. */
 struct instant udp_socket_stamp(struct msghdr *header);
 

@@ -11,8 +11,6 @@
  * server/dhcp/io/neighbour and the simulator implement it. `done` is called exactly once, never
  * from within the starting call, and not after cancellation.
  */
-enum { PROBES_MAX = 64 }; /* concurrent probes; further addresses are offered unprobed */
-
 enum probe_kind {
     PROBE_NONE,
     PROBE_ARP,   /* an ARP request on the client's link */
@@ -31,7 +29,7 @@ struct holder_probe6 {
 struct probe_result {
     bool is_in_use;
     bool was_cut;             /* the link went down meanwhile, so silence proves nothing */
-    bool is_inconclusive;     /* a request could not be sent, or `control` did not answer either */
+    bool is_inconclusive;     /* not sent, or `control` is silent too, or all pings are answered */
     struct hardware hardware; /* the responder's MAC address; n == 0 if unknown */
 };
 

@@ -34,9 +34,9 @@ struct name_transfer_ops {
 enum {
     NAME_TRANSFER_WAIT_MS = 2000,
     NAME_TRANSFER_ATTEMPTS = 3,
-    NAME_TRANSFER_RENEWAL_BURST = 5,           /* renewals in a row that may probe one holder */
-    NAME_TRANSFER_RENEWAL_MS = 30000,          /* after the burst, one per this interval */
-    NAME_TRANSFER_PROBES_MAX = PROBES_MAX / 4, /* concurrently; the rest are for OFFERs */
+    NAME_TRANSFER_RENEWAL_BURST = 5,  /* renewals in a row that may probe one holder */
+    NAME_TRANSFER_RENEWAL_MS = 30000, /* after the burst, one per this interval */
+    NAME_TRANSFER_PROBES_MAX = 16,    /* at a time */
 };
 
 /* Borrows @store, and copies @ops. Returns 0 or ERR_NOMEM. */

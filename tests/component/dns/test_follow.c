@@ -20,8 +20,8 @@ static struct {
     const char *answering[4];
     bool has_no_ipv6, shares_duid, shares_mac;
     unsigned n_probes, n_waiting;
-    struct probe *waiting[PROBES_MAX];
-    bool answers[PROBES_MAX];
+    struct probe *waiting[2 * NAME_TRANSFER_PROBES_MAX];
+    bool answers[2 * NAME_TRANSFER_PROBES_MAX];
     struct proposal *proposal;
     struct result result;
 } net;

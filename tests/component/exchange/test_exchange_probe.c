@@ -251,17 +251,16 @@ TEST(others_are_served_while_an_offer_waits)
     client_assert_reply(&node, MESSAGE_ACK, lan_address(1, 102));
 }
 
-TEST(the_answer_comes_within_500_ms_however_many_addresses_are_in_use)
+TEST(rule_42_a_late_answer_does_not_cut_the_next_probe_short)
 {
     (void)discover(1);
-    for (unsigned i = 0; node.n_sent == 0; i++) {
-        assert_true(i < 10);
-        one_node_wait(&node, node.probes[0]->wait_ms - 1);
-        one_node_probed(&node, &squatter);
-    }
-    assert_in_range(node.monotonic.ms, 5000000, 5000000 + 499);
-    assert_int_equal(message_type(client_last_reply(&node)), MESSAGE_OFFER); /* without a probe */
-    assert_int_equal(counters()->probes_impossible, 1);
+    one_node_wait(&node, 1000); /* the node was busy */
+    one_node_probed(&node, &squatter);
+    assert_int_equal(node.n_sent, 0);
+    assert_int_equal(node.probes[0]->wait_ms, PROBE_WAIT_MS);
+    one_node_probed(&node, NULL);
+    assert_int_equal(node.n_sent, 1);
+    assert_int_equal(counters()->probes_impossible, 0);
 }
 
 /* Each of the first 90 addresses was taken by a host of its own. */
@@ -304,17 +303,32 @@ TEST(rule_42_among_many_addresses_set_by_hand_a_free_one_is_found)
     assert_in_range(n_asked, 1, 90);
 }
 
-TEST(more_than_can_be_asked_for_are_offered_unseen_and_counted)
+TEST(rule_42_in_a_rush_each_client_waits_for_its_probe)
 {
-    node.lan.pools[0].range = (struct ip4_range){ lan_address(1, 50), lan_address(1, 200) };
+    enum { N = UNKNOWN_WAITING_MAX + 100 };
+
+    const struct ip4 known = lan_address(1, 10);
+
+    node.lan.subnets[0].prefix = (struct ip4_prefix){ lan_address(0, 0), 20 };
+    node.lan.networks[0].n_subnets = 1;
+    node.lan.pools[0].range = (struct ip4_range){ lan_address(1, 20), lan_address(9, 200) };
     assert_int_equal(one_node_apply_settings(&node), 0);
-    for (uint8_t client = 1; client <= PROBES_MAX; client++) {
-        assert_int_equal(discover(client), 0);
+    for (uint32_t i = 0; i < N; i++) {
+        const struct client_message msg = { .type = MESSAGE_DISCOVER,
+                                            .client = (uint8_t)(2 + i % 100),
+                                            .client_id = bytes_of(&i, sizeof i) };
+
+        assert_int_equal(client_send(&node, msg), 0);
     }
-    assert_int_equal(discover(PROBES_MAX + 1), 1);
-    assert_int_equal(counters()->probes_impossible, 1);
+    assert_int_equal(node.n_probes, UNKNOWN_WAITING_MAX);
+    (void)client_send(&node, client_selecting(0xaa, known, id1)); /* needs no probe */
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_ACK, known);
     one_node_probed(&node, NULL);
-    assert_int_equal(node.n_sent, PROBES_MAX + 1);
+    exchanges_catch_up(node.exchanges);
+    one_node_probed(&node, NULL);
+    assert_int_equal(count_of(REASON_OFFERED), N);
+    assert_int_equal(counters()->probes_clear, N);
 }
 
 TEST(a_network_that_cannot_be_asked_is_no_reason_for_silence)
@@ -534,15 +548,11 @@ TEST(after_a_recovery_a_relayed_client_moves_if_the_ping_is_still_answered_after
     assert_int_not_equal(node.probes[0]->address.value, address.value);
 }
 
-TEST(after_a_recovery_no_address_is_offered_unprobed_in_a_storm)
+TEST(after_a_recovery_a_client_waits_if_no_probe_can_be_sent)
 {
-    node.lan.pools[0].range = (struct ip4_range){ lan_address(1, 20), lan_address(1, 199) };
-    node.lan.pools[0].n_excludes = 0;
     (void)recover_without_detection();
-    for (uint8_t client = 2; client <= PROBES_MAX + 2; client++) {
-        assert_int_equal(discover(client), 0);
-    }
-    assert_int_equal(node.n_probes, PROBES_MAX);
+    node.cannot_probe = true;
+    assert_int_equal(discover(2), 0);
     assert_int_equal(count_of(REASON_PROBING), 1);
 }
 
@@ -675,9 +685,9 @@ int main(void)
         CASE(the_clients_own_hardware_is_no_conflict),
         CASE(rule_39_a_client_that_asks_again_meanwhile_gets_one_offer_for_its_last_message),
         CASE(others_are_served_while_an_offer_waits),
-        CASE(the_answer_comes_within_500_ms_however_many_addresses_are_in_use),
+        CASE(rule_42_a_late_answer_does_not_cut_the_next_probe_short),
         CASE(rule_42_among_many_addresses_set_by_hand_a_free_one_is_found),
-        CASE(more_than_can_be_asked_for_are_offered_unseen_and_counted),
+        CASE(rule_42_in_a_rush_each_client_waits_for_its_probe),
         CASE(a_network_that_cannot_be_asked_is_no_reason_for_silence),
         CASE(an_address_that_is_in_use_is_offered_to_nobody_else_while_the_log_is_slow),
         CASE(rule_42_hosts_that_answer_for_every_address_do_not_empty_the_pool),
@@ -690,7 +700,7 @@ int main(void)
         CASE(after_a_recovery_a_relayed_client_is_looked_for_by_echo),
         CASE(after_a_recovery_a_relayed_client_that_has_answered_the_ping_itself_keeps_its_address),
         CASE(after_a_recovery_a_relayed_client_moves_if_the_ping_is_still_answered_after_the_nak),
-        CASE(after_a_recovery_no_address_is_offered_unprobed_in_a_storm),
+        CASE(after_a_recovery_a_client_waits_if_no_probe_can_be_sent),
         CASE(after_a_recovery_an_unknown_lease_is_adopted_until_all_such_leases_have_ended),
         CASE(rule_42_a_probe_from_before_the_last_lease_says_nothing),
         CASE(rule_42_a_probe_for_one_client_says_nothing_for_the_next),

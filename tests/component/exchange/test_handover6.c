@@ -277,12 +277,12 @@ TEST(rule_152_at_its_limit_a_mac_address_gets_its_last_lease_when_the_holder_is_
 TEST(many_handovers_wait_for_capacity_and_get_no_other_address)
 {
     site6_apply(&node, SITE6_LAN(", limits: {leases-per-hw-address: 1}"));
-    for (unsigned i = 1; i <= PROBES_MAX; i++) {
+    for (unsigned i = 1; i <= PROBES6_MAX + 9; i++) {
         assert_int_equal(site6_exchange(&node, MSG6(REQUEST, i, .na = "")), 1);
         assert_int_equal(site6_exchange(&node, MSG6(REQUEST, 100 + i, .mac = i, .na = "")), 0);
     }
-    assert_in_range(node.n_probes, 1, PROBES_MAX - 1);
-    assert_int_equal(site6_count(&node, REASON_PROBING), PROBES_MAX - node.n_probes);
+    assert_int_equal(node.n_probes, PROBES6_MAX);
+    assert_int_equal(site6_count(&node, REASON_PROBING), 9);
     assert_int_equal(one_node_restart(&node), 0);
     assert_int_equal(node.n_probes, 0);
 }

@@ -129,25 +129,22 @@ TEST(what_was_found_is_remembered_for_a_minute)
         probed_of(p, address, instant_add_ms(now, PROBED_LIFE_MS), &found_at), PROBED_UNKNOWN);
 }
 
-TEST(many_addresses_evict_each_other_and_are_never_mixed_up)
+TEST(the_results_of_a_rush_do_not_evict_each_other)
 {
+    enum { N = 5000 };
+
     CLEANUP(probed_freep) struct probed *p = NULL;
     const struct instant now = { 5000 }, row = { 7 };
     struct instant found_at = { 0 };
-    unsigned n = 0;
 
     assert_int_equal(probed_new(&p, 1), 0);
-    for (uint32_t i = 1; i <= 20 * PROBED_SLOTS; i++) {
+    for (uint32_t i = 1; i <= N; i++) {
         probed_note(p, ip4_of(i), i % 2 == 0 ? PROBED_CLEAR : PROBED_IN_USE, row, now);
     }
-    for (uint32_t i = 1; i <= 20 * PROBED_SLOTS; i++) {
-        enum probed_state found = probed_of(p, ip4_of(i), now, &found_at);
-
-        assert_true(
-            found == PROBED_UNKNOWN || found == (i % 2 == 0 ? PROBED_CLEAR : PROBED_IN_USE));
-        n += found != PROBED_UNKNOWN;
+    for (uint32_t i = 1; i <= N; i++) {
+        assert_int_equal(
+            probed_of(p, ip4_of(i), now, &found_at), i % 2 == 0 ? PROBED_CLEAR : PROBED_IN_USE);
     }
-    assert_in_range(n, PROBED_SLOTS / 2, PROBED_SLOTS);
 }
 
 int main(void)
@@ -162,7 +159,7 @@ int main(void)
         cmocka_unit_test(the_holder_is_the_hardware_that_was_seen_or_the_address_itself),
         cmocka_unit_test(every_way_to_look_has_a_name),
         cmocka_unit_test(what_was_found_is_remembered_for_a_minute),
-        cmocka_unit_test(many_addresses_evict_each_other_and_are_never_mixed_up),
+        cmocka_unit_test(the_results_of_a_rush_do_not_evict_each_other),
     };
 
     return cmocka_run_group_tests_name("probe", tests, NULL, NULL);

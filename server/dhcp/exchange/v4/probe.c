@@ -13,11 +13,13 @@
  *
  *   decided -> probe -+-> no answer: offered
  *                     +-> in use: quarantined through the log; decide and probe again
- *                     +-> out of time, and several hosts have answered: no reply; the
- *                     |   client's retransmission continues the search
- *                     +-> out of time, and one host has answered (proxy ARP?): offered unprobed
+ *                     +-> very many are in use: no reply; the client's retransmission
+ *                     |   continues the search
+ *                     +-> one host has answered for several (proxy ARP?): offered unprobed
  *                     +-> the link goes down: no reply, so that another node answers
- *                     +-> probing is impossible: offered unprobed, and counted
+ *                     +-> probing is impossible, or tells nothing: offered, and counted
+ *
+ * In a rush, DISCOVERs wait in the backlog until their probes can begin.
  *
  * Only the node that answers the client probes, and not on a REQUEST (RFC.md rule 42). Results are
  * cached (server/dhcp/policy/v4/probed.h). An answer from the client's own MAC address is no
@@ -221,7 +223,10 @@ static void record_result(
         return;
     }
     if (!found->is_in_use || is_clients_own(x, e, probe, found)) {
-        x->counters.probes_clear++;
+        const bool is_blind = !found->is_in_use && found->is_inconclusive;
+
+        x->counters.probes_impossible += is_blind;
+        x->counters.probes_clear += !is_blind;
         probed_note(x->probed, probe->address, PROBED_CLEAR, e->probed->probed_stamp, e->head.now);
         return;
     }
@@ -361,13 +366,8 @@ static enum probe_kind probe_kind_for(const struct exchanges *x, const struct ex
                : probe_kind_of(e->head.decision.verdict, &e->grant, subnet, &e->request);
 }
 
-static bool may_probe_more(const struct exchanges *x)
-{
-    return x->probing->n - x->probing->n_copies < PROBES_MAX;
-}
-
 /* Returns the exchange's probing slot, old or new;
- * NULL if none is free or its probes are used up. */
+ * NULL if none is free, or its probes are used up. */
 static struct waiting *slot_of(struct exchanges *x, const struct exchange4 *e)
 {
     struct waiting *w = e->probed;
@@ -375,7 +375,7 @@ static struct waiting *slot_of(struct exchanges *x, const struct exchange4 *e)
     if (w != NULL) {
         return w->n_probes < (w->has_holders ? PROBES_AMONG_MANY : PROBES_OF_ONE_MAX) ? w : NULL;
     }
-    w = may_probe_more(x) ? exchange4_wait(x, x->probing, e) : NULL;
+    w = exchange4_wait(x, x->probing, e);
     if (w != NULL) {
         w->n_probes = 0;
         w->holder = (struct hardware){ .n = 0 };
@@ -398,56 +398,41 @@ static unsigned wait_of(const struct exchange4 *e)
     return PROBE_WAIT_MS;
 }
 
-/* Returns the extra wait for a holder that has only just got @row: it answers probes only once it
- * has received its ACK. */
-static int64_t settling_ms(const struct exchanges *x, const struct lease *row)
+/* Returns the extra wait before a handover from a holder that has only just got its lease: it
+ * answers probes only once it has received its ACK. */
+static unsigned settling_ms(const struct exchanges *x, const struct exchange4 *e)
 {
-    int64_t age = x->proposer.cluster_time(x->proposer.data).ms - row->renewed_at.ms;
-
-    return age < EXCHANGE_TIMEOUT_MS ? EXCHANGE_TIMEOUT_MS - age : 0;
-}
-
-/* Records the row's stamp for the probe. For a handover, extends the time budget so that the holder
- * can answer. Returns the extra milliseconds. */
-static unsigned prepare_holder_probe(
-    struct exchanges *x, const struct exchange4 *e, struct waiting *w)
-{
-    int64_t settling = 0;
     struct lease row;
 
-    w->probed_stamp = exchange4_row_stamp(x, e->grant.address);
-    if (!e->grant.takes_over || !lease_table_find(store_leases(x->store), e->grant.address, &row)) {
+    if (!e->grant.takes_over || !lease_table_find(store_leases(x->store), e->grant.address, &row) ||
+        row.state != LEASE_BOUND) {
         return 0;
     }
-    settling = row.state == LEASE_BOUND ? settling_ms(x, &row) : 0;
-    w->began = instant_add_ms(e->head.now, settling);
-    return (unsigned)settling;
+
+    const int64_t age = x->proposer.cluster_time(x->proposer.data).ms - row.renewed_at.ms;
+
+    return age < EXCHANGE_TIMEOUT_MS ? (unsigned)(EXCHANGE_TIMEOUT_MS - age) : 0;
 }
 
-static struct ip relay_to_ping(const struct exchanges *x, const struct exchange4 *e)
+static struct ip relay_to_ping(const struct exchange4 *e)
 {
-    const struct subnet *subnet = scope_subnet_of(&e->scope, store_map(x->store), e->grant.address);
-    const struct ip4 relay = probe_relay_of(&e->grant, subnet, &e->request);
+    const struct ip4 relay = probe_relay_of(&e->grant, &e->request);
 
     return ip4_is_any(relay) ? IP_NONE : ip_of4(relay);
 }
 
-/* Starts a probe. Returns false if no time is left, or if it cannot be sent. */
+/* Starts a probe. Returns false if it cannot be sent. */
 static bool start_probe(
     struct exchanges *x, struct exchange4 *e, struct waiting *w, enum probe_kind kind)
 {
-    unsigned wait_ms = prepare_holder_probe(x, e, w) + wait_of(e);
-    int64_t left = PROBE_BUDGET_MS - (e->head.now.ms - w->began.ms);
+    const unsigned wait_ms = settling_ms(x, e) + wait_of(e);
 
-    if (left < PROBE_WAIT_MIN_MS) {
-        return false;
-    }
-    wait_ms = left < wait_ms ? (unsigned)left : wait_ms;
+    w->probed_stamp = exchange4_row_stamp(x, e->grant.address);
     exchange4_keep(w, e);
     w->n_probes++;
     w->probe = (struct probe){
         .address = e->grant.address,
-        .control = relay_to_ping(x, e),
+        .control = relay_to_ping(e),
         .kind = kind,
         .wait_ms = wait_ms,
         .every_ms = e->grant.takes_over ? probe_interval_for_holder(wait_ms) : wait_ms / 2,
@@ -479,28 +464,23 @@ static void pass_over(struct exchanges *x, struct exchange4 *e)
     exchange4_act(x, e, cluster_time);
 }
 
-/* Returns whether to leave the probe to the client's retransmission, which has a new time budget
- * and may find a free slot for the probe of a handover. */
-static bool is_worth_a_retry(const struct exchanges *x, const struct exchange4 *e)
-{
-    return e->probed != NULL ? e->probed->has_holders : e->grant.takes_over && !may_probe_more(x);
-}
-
 /*
- * The same for an address in doubt after a recovery, which is given unprobed only if probes tell
- * nothing: one host answers them all, as with proxy ARP; or for half a minute none can be sent, or
- * every ping is answered.
+ * Returns whether to leave the search to the client's retransmission, after the probes for this
+ * message are used up or one could not be sent. The address is given unprobed only if probes tell
+ * nothing: one host answers them all, as with proxy ARP; none can be sent; or for half a minute
+ * every ping is answered. After a recovery, the client also waits that long if none can be sent.
  */
-static bool must_retry(const struct exchanges *x, const struct exchange4 *e, enum probe_kind kind)
+static bool must_retry(const struct exchange4 *e, enum probe_kind kind)
 {
     const struct waiting *w = e->probed;
 
-    if (!e->grant.is_in_doubt ||
-        (w != NULL && !w->has_holders && w->n_probes >= PROBES_OF_ONE_MAX)) {
+    if (w != NULL && !w->has_holders && w->n_probes >= PROBES_OF_ONE_MAX) {
         return false;
     }
-    return e->head.turn.elapsed_ms < UNPROBED_AFTER_MS ||
-           (w == NULL ? !may_probe_more(x) : kind == PROBE_ARP);
+    if (e->head.turn.elapsed_ms < UNPROBED_AFTER_MS) {
+        return e->grant.is_in_doubt || (w != NULL && w->has_holders);
+    }
+    return e->grant.is_in_doubt && w != NULL && kind == PROBE_ARP;
 }
 
 bool exchange4_probes_first(struct exchanges *x, struct exchange4 *e)
@@ -515,6 +495,10 @@ bool exchange4_probes_first(struct exchanges *x, struct exchange4 *e)
         return true;
     }
     w = slot_of(x, e);
+    if (w == NULL && e->probed == NULL) {
+        exchange4_silence(e, REASON_OVERLOADED);
+        return true;
+    }
     if (w != NULL && start_probe(x, e, w, kind)) {
         x->counters.probes++;
         return true;
@@ -522,8 +506,7 @@ bool exchange4_probes_first(struct exchanges *x, struct exchange4 *e)
     if (w != NULL && w != e->probed) {
         waiting_end(x->probing, w);
     }
-    if ((is_worth_a_retry(x, e) && e->head.turn.elapsed_ms < UNPROBED_AFTER_MS) ||
-        must_retry(x, e, kind)) {
+    if (must_retry(e, kind)) {
         exchange4_silence(e, REASON_PROBING);
         return true;
     }

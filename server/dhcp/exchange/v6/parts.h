@@ -30,8 +30,8 @@ enum {
     LAST_BIND6_WAYS = 4,       /* clients in a set */
     REPORTED6_MAX = 1024,      /* DUIDs named by an event within REPORTED6_MS */
     REPORTED6_MS = 3600000,
-    PROBES6_KEPT = 4 * PROBES_MAX, /* running probes and cached results */
-    LOST6_MAX = 1024,              /* clients that renewed a handed-over lease within LOST6_MS */
+    PROBES6_KEPT = 256, /* running probes and cached results */
+    LOST6_MAX = 1024,   /* clients that renewed a handed-over lease within LOST6_MS */
     LOST6_MS = 24 * 3600000,
     TRIES6_MAX = 5, /* commands for one message: the first and four retries */
 };

@@ -13,9 +13,8 @@
  * Results are cached briefly, so that the REQUEST after an ADVERTISE does not wait again.
  */
 enum {
-    SILENCE_KEPT_MS = 5000,           /* no answer: a client collects ADVERTISEs for 1 s or more */
-    ANSWER_KEPT_MS = 1000,            /* an answer: repeating that probe is quick */
-    RUNNING_MAX = PROBES_MAX * 3 / 4, /* including IPv4's; the rest is for DNS name probes */
+    SILENCE_KEPT_MS = 5000, /* no answer: a client collects ADVERTISEs for 1 s or more */
+    ANSWER_KEPT_MS = 1000,  /* an answer: repeating that probe is quick */
 };
 
 /* ---- Results */
@@ -291,7 +290,7 @@ enum probing6 exchange6_probe_holders(
         struct probe6 *p = find(x, &need.holder, need.how.target);
 
         if (p == NULL && need.how.kind != PROBE_NONE) {
-            if (x->v6->n_probes + x->probing->n >= RUNNING_MAX) {
+            if (x->v6->n_probes >= PROBES6_MAX) {
                 exchange6_silence(e, REASON_PROBING);
                 return PROBING6_STOPPED;
             }

@@ -77,11 +77,9 @@ enum probe_kind probe_kind_of(
     return probe_kind_in(subnet, request);
 }
 
-struct ip4 probe_relay_of(
-    const struct grant *grant, const struct subnet *subnet, const struct request *request)
+struct ip4 probe_relay_of(const struct grant *grant, const struct request *request)
 {
-    if (!grant->takes_over || grant->was_declined || grant->has_new_id || grant->is_last_resort ||
-        kind_beyond_relay(subnet->conflict_detection) == PROBE_ICMP) {
+    if (!grant->takes_over || grant->was_declined || grant->has_new_id || grant->is_last_resort) {
         return IP4_ANY;
     }
     return ip4_is_any(grant->holder_relay) ? request->relay : grant->holder_relay;

@@ -27,11 +27,10 @@ enum probe_kind probe_kind_of(
 
 /*
  * Returns the relay that must also answer a ping before the holder's silence permits a handover, or
- * IP4_ANY. No such control is needed if `conflict-detection` says that pings get through, if the
- * MAC address is the same, or if the client would get nothing else.
+ * IP4_ANY. No such control is needed if the MAC address is the same, or if the client would get
+ * nothing else.
  */
-struct ip4 probe_relay_of(
-    const struct grant *grant, const struct subnet *subnet, const struct request *request);
+struct ip4 probe_relay_of(const struct grant *grant, const struct request *request);
 
 /* Returns how to probe a quarantined address. Behind a relay a ping is enough, because the client
  * that gets the address checks it again. */

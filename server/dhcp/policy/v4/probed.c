@@ -3,27 +3,32 @@
 #include <stdlib.h>
 
 #include "base/err.h"
-#include "base/own.h"
-
-struct slot {
-    struct ip4 address;
-    enum probed_state state;
-    struct instant until;
-    struct instant probed_stamp;
-};
+#include "base/memory.h"
+#include "server/dhcp/policy/client_table.h"
 
 struct probed {
-    uint64_t seed;
-    struct slot slots[PROBED_SLOTS];
+    struct client_table *results; /* `count` is the state, and `since_cluster` the row's stamp */
 };
 
-DEFINE_SEEDED_BLOCK(probed);
-
-static unsigned slot_of(const struct probed *p, struct ip4 address)
+int probed_new(struct probed **ret_probed, uint64_t seed)
 {
-    uint64_t mixed = (address.value ^ p->seed) * 0x9e3779b97f4a7c15u;
+    struct probed *p = calloc(1, sizeof *p);
 
-    return (unsigned)((mixed >> 32) & (PROBED_SLOTS - 1));
+    if (p == NULL || client_table_new(&p->results, memory_records(PROBED_MAX), seed) != 0) {
+        free(p);
+        return ERR_NOMEM;
+    }
+    *ret_probed = p;
+    return 0;
+}
+
+struct probed *probed_free(struct probed *p)
+{
+    if (p != NULL) {
+        (void)client_table_free(p->results);
+    }
+    free(p);
+    return NULL;
 }
 
 void probed_note(
@@ -33,12 +38,14 @@ void probed_note(
     struct instant probed_stamp,
     struct instant now)
 {
-    p->slots[slot_of(p, address)] = (struct slot){
-        .address = address,
-        .state = state,
-        .until = instant_add_ms(now, PROBED_LIFE_MS),
-        .probed_stamp = probed_stamp,
-    };
+    client_table_forget(p->results, instant_add_ms(now, -PROBED_LIFE_MS));
+
+    struct client_record *r = client_table_touch(p->results, client_key_of_address(&address), now);
+
+    if (r != NULL) {
+        r->count = state;
+        r->since_cluster = probed_stamp;
+    }
 }
 
 enum probed_state probed_of(
@@ -47,11 +54,11 @@ enum probed_state probed_of(
     struct instant now,
     struct instant *ret_probed_stamp)
 {
-    const struct slot *s = &p->slots[slot_of(p, address)];
+    const struct client_record *r = client_table_find(p->results, client_key_of_address(&address));
 
-    if (!ip4_equal(s->address, address) || !instant_before(now, s->until)) {
+    if (r == NULL || now.ms - r->touched.ms >= PROBED_LIFE_MS) {
         return PROBED_UNKNOWN;
     }
-    *ret_probed_stamp = s->probed_stamp;
-    return s->state;
+    *ret_probed_stamp = r->since_cluster;
+    return (enum probed_state)r->count;
 }

@@ -9,13 +9,13 @@
  * A cache of this node's DHCPv4 probe results.
  *
  * Soft state, kept for PROBED_LIFE_MS. A retransmitting client is offered its address at once, and
- * an address in use is skipped until its quarantine is committed. Direct-mapped: a hash collision
- * overwrites the earlier address.
+ * an address in use is skipped until its quarantine is committed. It grows with the load, and
+ * forgets the oldest results first.
  */
 struct probed;
 
 enum {
-    PROBED_SLOTS = 4096, /* a power of two */
+    PROBED_MAX = 65536, /* fewer on a host with little memory */
     PROBED_LIFE_MS = 60000,
 };
 
