@@ -15,5 +15,5 @@ triggers:
 actions:
   - action: notify.notify
     data:
-      title: "{{ trigger.json.display_title }}"
-      message: "{{ trigger.json.display_message }}"
+      title: "{{ trigger.json.title }}"
+      message: "{{ trigger.json.message }}"

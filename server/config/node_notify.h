@@ -43,7 +43,7 @@ struct node_receiver {
     struct bytes from, hello, user, password_file, token_file, ca;
     struct bytes password, token; /* in place of the files, if the cluster keeps it */
     bool uses_tls;                /* mail: STARTTLS is required */
-    bool takes_host_names;        /* a program: it gets the same words as people */
+    bool takes_host_names;        /* is read, and has no effect */
 };
 
 struct node_notify {

@@ -30,7 +30,7 @@ class Cluster:
 
     def messages(self, path="/ops"):
         bodies = [(number, json.loads(request.body)) for number, request in self.requests(path)]
-        return [Message(number, b["display_title"], b["display_message"], b["link"], b["items"]) for number, b in bodies]
+        return [Message(number, b["title"], b["message"], b["link"], b["items"]) for number, b in bodies]
 
     def expect(self, title, seconds, path="/ops"):
         """Waits for a message whose title begins with the cluster's name and @title."""

@@ -409,9 +409,9 @@ def test_a_dead_host_keeps_its_name_and_a_narrow_status_its_addresses():
         assert any(text.startswith("gw-a ") for text in told) and not any("ode 1" in text for text in told), told
 
 
-def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_path):
-    fixed, named = tmp_path / "fixed", tmp_path / "named"
-    for program in fixed, named:
+def test_programs_and_webhooks_get_the_words_for_people(tmp_path):
+    plain, named = tmp_path / "plain", tmp_path / "named"
+    for program in plain, named:
         program.write_text('#!/bin/sh\necho "$LEASEHOLD_TITLE" >>"$0.titles"\n')
         program.chmod(0o755)
         program.with_suffix(".titles").touch()
@@ -419,7 +419,7 @@ def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_pa
         webs = [stack.enter_context(contextlib.closing(WebServer(node.namespace, 8080))) for node in lab.nodes.values()]
         name_host(lab.nodes[1], "gw-a")
         lab.start("without-quorum: serve\n" + network(headroom="16h"),
-                  f"notify: {{to: [{{program: {fixed}}}, {{program: {named}, host-names: yes}}]}}\n")
+                  f"notify: {{to: [{{program: {plain}}}, {{program: {named}, host-names: yes}}]}}\n")
         lab.nodes[1].ctl("notify", "add", "ops", "webhook=http://127.0.0.1:8080/")
         lab.nodes[1].ctl("notify", "test")
         kill_the_first(lab)
@@ -431,8 +431,8 @@ def test_programs_and_webhooks_keep_the_fixed_words_beside_the_host_names(tmp_pa
 
             assert wait_for(lambda: all(got.issuperset(titles) for got in received()), 2 * PATIENCE_S), received()
 
-        check(fixed, "title", "lab: Test from node 1", "lab: gw-a is down: node 2 keeps serving clients")
-        check(named, "display_title", "lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over")
+        for program, member in (plain, "title"), (named, "display_title"):
+            check(program, member, "lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over")
 
 
 def test_a_client_that_the_backup_has_answered_has_the_name_of_its_reservation():

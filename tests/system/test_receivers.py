@@ -267,7 +267,7 @@ def test_with_an_offline_ca_a_joining_node_gets_the_receivers_and_their_files(of
     host.write("/etc/leasehold/node.yaml", base + receivers(
         "mail: ops@example.net, server: 'smtp://mail.example.net:587', user: dhcp@example.net, "
         "password-file: /etc/leasehold/mail.password",
-        "program: /bin/true, host-names: yes, only: critical, also: [new-client, rogue-server]")
+        "program: /bin/true, only: critical, also: [new-client, rogue-server]")
         + "  heartbeat-url-file: /run/heartbeat.url\n")
     host.sh(f"echo {SECRET} | install -m 0640 -g leasehold /dev/stdin /etc/leasehold/mail.password; systemctl start leasehold")
     assert "--notify: with --join" in host.sh("leasehold init --join 192.168.1.3 --notify no 2>&1", status=2)
@@ -279,7 +279,7 @@ def test_with_an_offline_ca_a_joining_node_gets_the_receivers_and_their_files(of
         to:
         - mail: ops@example.net server: smtp://mail.example.net:587 user: dhcp@example.net
           password-file: /etc/leasehold/mail.password
-        - program: /bin/true host-names: yes only: critical also: [new-client, rogue-server]
+        - program: /bin/true only: critical also: [new-client, rogue-server]
         heartbeat-url-file: /run/heartbeat.url""".split()
 
 

@@ -80,7 +80,6 @@ add_library(admin STATIC
   common/destinations.c
   common/event_text.c
   common/feature_level.c
-  common/fixed_words.c
   common/handler.c
   common/loop_read.c
   common/node_hosts.c

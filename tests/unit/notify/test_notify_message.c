@@ -4,7 +4,6 @@
 
 #include "base/hash.h"
 #include "base/own.h"
-#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/notifier/message.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/notifier/told.h"
@@ -300,60 +299,6 @@ TEST(no_alert_takes_more_than_forty_words)
     assert_true(is_short(message_of_kind(ALERT_IS_NO_MAJORITY)) && are_short);
 }
 
-TEST(a_message_also_has_the_fixed_words)
-{
-    json_t *events = parse("[{'kind': 'backup-answering', 'node': 3, 'peer': 1, 'network': 'lan'},"
-                           " {'kind': 'peer-down', 'node': 3, 'peer': 1}]");
-
-    load("{}");
-    assert_string_equal(next_message(120).fixed_title, "office: Node 1 is unreachable");
-    status.members.at[0].fresh = status.networks.at[0].nodes.at[0].serving = true;
-    assert_string_equal(next_message(60).fixed_title, "office: Node 1 is back, after 2 minutes");
-    assert_string_equal(
-        message_of_events(&context, events, 2, false).fixed_text,
-        "Node 3 began to answer in lan in place of the first node.\nNode 1 became unreachable.\n");
-    json_decref(events);
-    load("{'majority': false, 'outage': {'serves': true}}");
-    status.members.n = 2;
-    assert_string_equal(
-        next_message(10).fixed_title, "office: attic is down: node 2 keeps serving clients");
-    status.majority = status.members.at[0].fresh = true;
-    assert_has(next_message(60).fixed_title, "office: Quorum is back, after ");
-    load("{'majority': false}");
-    status.members.at[0].fresh = true;
-    status.outage.renews = true;
-    assert_string_equal(next_message(10).fixed_title, "office: No quorum");
-}
-
-TEST(the_fixed_title_has_the_values_of_its_alert)
-{
-    load("{'refused_relays': [{'address': '10.9.0.1', 'reason': 'UNKNOWN_RELAY', 'network': 'lan',"
-         " 'others_serve': true}]}");
-    status.members.at[0].fresh = true;
-    assert_string_equal(
-        next_message(120).fixed_title, "office: The relay 10.9.0.1 of lan is refused");
-    load("{}");
-    status.members.at[0].returning = true;
-    assert_string_equal(next_message(120).fixed_title, "office: Node 1 is unreachable");
-    assert_string_equal(fixed_words(FIXED_TITLE, "not-released", "its own"), "its own");
-}
-
-/* A release adds rows at the end, and then raises both numbers. */
-TEST(no_released_word_has_changed_for_programs)
-{
-    static const char *const rows[] = {
-#define FIXED(part, kind, phrase) #part kind phrase,
-#include "server/manage/admin/common/fixed_words.def"
-#undef FIXED
-    };
-    uint64_t sum = 0;
-
-    for (unsigned i = 0; i < 195; i++) {
-        sum = hash64(bytes_of_text(rows[i]), sum);
-    }
-    assert_int_equal(sum, 0xa90bf8a745c25637);
-}
-
 TEST(a_cluster_that_is_being_set_up_gets_an_hour)
 {
     load("{'settings_version': 0}");
@@ -502,7 +447,6 @@ TEST(the_all_clear_has_the_title_of_the_outage)
         const struct notification n = next_message(60);
 
         assert_has(n.title, "office: Both nodes work together again, after ");
-        assert_has(n.fixed_title, "office: Quorum is back, after ");
         assert_int_equal(n.n_items, is_for_people ? 1 : 2);
         assert_silence(3600);
     }
@@ -537,7 +481,6 @@ TEST(a_node_that_is_removed_is_not_said_to_be_back)
             n.title,
             is_replaced ? "office: garage has been replaced"
                         : "office: The node at 10.0.0.1 has been taken out of the cluster");
-        assert_has(n.fixed_title, "office: Resolved: Node 1 is unreachable");
     }
 }
 
@@ -568,7 +511,6 @@ TEST(off_for_now_gives_people_no_message_until_the_node_is_back)
         status.members.at[0].age_ms = -1;
         if (!is_for_people) {
             assert_has(next_message(60).title, "office: Node 2 goes on alone");
-            assert_string_equal(next_message(60).fixed_title, "office: Node 1 is unreachable");
         }
         assert_silence(3600);
         status.members.at[0].returning = false;
@@ -740,9 +682,6 @@ TEST(a_backup_that_answers_beside_the_main_server_names_the_client)
     json_decref(events);
     assert_string_equal(n.title, "office: garage answered as the backup in lan");
     assert_has(n.text, "garage answered `phone` in lan as the backup. attic was well, ");
-    assert_string_equal(n.fixed_title, "office: Event backup-answering");
-    assert_string_equal(
-        n.fixed_text, "Node 3 began to answer in lan in place of the first node.\n");
 }
 
 int main(void)
@@ -755,9 +694,6 @@ int main(void)
         cmocka_unit_test(a_lone_node_offers_to_go_on_while_it_still_has_addresses),
         cmocka_unit_test(the_keys_are_those_that_nodes_of_0_4_0_compute),
         cmocka_unit_test(no_alert_takes_more_than_forty_words),
-        cmocka_unit_test(a_message_also_has_the_fixed_words),
-        cmocka_unit_test(the_fixed_title_has_the_values_of_its_alert),
-        cmocka_unit_test(no_released_word_has_changed_for_programs),
         cmocka_unit_test(a_cluster_that_is_being_set_up_gets_an_hour),
         cmocka_unit_test(many_alerts_fit_one_message),
         cmocka_unit_test(a_receiver_does_not_get_its_own_failure_or_what_it_filters),

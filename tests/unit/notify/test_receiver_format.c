@@ -120,19 +120,15 @@ TEST(a_webhook_gets_valid_json_for_any_name)
     const struct notification_item item = {
         "new-client", NOTIFICATION_EVENT, .network = "lan", .name = "\"a.b\xff\n"
     };
-    const struct notification n = { .cluster = "c",
-                                    .node = 2,
-                                    .title = "gw-a",
-                                    .text = "\xff",
-                                    .n_items = 1,
-                                    .items = &item,
-                                    .fixed_title = "Node\n1",
-                                    .fixed_text = "a\nb" };
+    const struct notification n = {
+        .cluster = "c", .node = 2, .title = "gw-a", .text = "\xff", .n_items = 1, .items = &item
+    };
 
     assert_text(
         format_webhook(&n),
-        "{\"cluster\":\"c\",\"node\":2,\"severity\":\"info\",\"title\":\"Node 1\","
-        "\"message\":\"a\\nb\",\"display_title\":\"gw-a\",\"display_message\":\"\xef\xbf\xbd\","
+        "{\"cluster\":\"c\",\"node\":2,\"severity\":\"info\",\"title\":\"gw-a\","
+        "\"message\":\"\xef\xbf\xbd\",\"display_title\":\"gw-a\",\"display_message\":"
+        "\"\xef\xbf\xbd\","
         "\"link\":null,\"items\":[{\"kind\":\"new-client\",\"state\":\"event\",\"network\":\"lan\","
         "\"name\":\"\\\"a.b\xef\xbf\xbd \"}]}");
 }

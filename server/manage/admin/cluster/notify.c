@@ -82,7 +82,7 @@ static json_t *trial_json(const struct trial *t)
 static void test_receivers(const struct tested *tested, int stop_fd, struct trials *ret_trials)
 {
     const struct node_config *c = &tested->config;
-    char title[NOTIFICATION_TITLE_MAX], fixed_title[NOTIFICATION_TITLE_MAX];
+    char title[NOTIFICATION_TITLE_MAX];
     const char *text = "Notifications from this node reach you. There is nothing to do.";
     char link[NOTIFY_LINK_MAX + 1];
     const struct notification_item item = { .kind = "test", .state = NOTIFICATION_EVENT };
@@ -94,12 +94,9 @@ static void test_receivers(const struct tested *tested, int stop_fd, struct tria
         .link = node_dashboard_link(c, tested->https, link),
         .n_items = 1,
         .items = &item,
-        .fixed_title = fixed_title,
-        .fixed_text = text,
     };
 
     (void)snprintf(title, sizeof title, "%s: Test from %s", message.cluster, tested->name);
-    (void)snprintf(fixed_title, sizeof title, "%s: Test from node %u", message.cluster, c->node);
     ret_trials->n = tested->list.n;
     for (unsigned i = 0; i < ret_trials->n; i++) {
         ret_trials->at[i] = (struct trial){

@@ -223,7 +223,7 @@ static void add_audit_words(json_t *all)
         all, "standby", json_boolean(strcmp(member_text(all, "role"), "stand-by") == 0));
 }
 
-const char *event_phrase(const char *kind)
+static const char *phrase_of(const char *kind)
 {
     for (unsigned i = 0; i < ARRAY_LENGTH(phrases); i++) {
         if (strcmp(phrases[i][0], kind) == 0) {
@@ -235,13 +235,9 @@ const char *event_phrase(const char *kind)
 
 json_t *event_sentence(const json_t *values, const struct node_hosts *nodes)
 {
-    return event_sentence_by(event_phrase(member_text(values, "kind")), values, nodes);
-}
-
-json_t *event_sentence_by(const char *phrase, const json_t *values, const struct node_hosts *nodes)
-{
     static const char *const names[] = { "name", "hostname", "hw_address", "client_id",
                                          "duid", "value",    NULL };
+    const char *phrase = phrase_of(member_text(values, "kind"));
     json_t *all = json_deep_copy(values), *author = author_of(values);
     char text[PHRASE_MAX];
 

@@ -22,10 +22,6 @@ bool event_is_kind(const json_t *values, const char *kind);
  */
 json_t *event_sentence(const json_t *values, const struct node_hosts *nodes);
 
-/* Its two halves: the template of a kind, and the sentence that a template gives. */
-const char *event_phrase(const char *kind);
-json_t *event_sentence_by(const char *phrase, const json_t *values, const struct node_hosts *nodes);
-
 /* Adds `text` and `author` to each row in the array @rows. */
 void event_text_add(json_t *rows, const struct node_hosts *nodes);
 

@@ -6,7 +6,6 @@
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/manage/admin/common/event_text.h"
-#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/common/phrase.h"
 #include "server/manage/admin/notifier/rules.h"
 #include "server/manage/admin/status/advice.h"
@@ -19,8 +18,6 @@ enum {
     PART_MAX = 160,
     NEWS_MS = 30000, /* an older event says when it was */
 };
-
-enum wording { FOR_PEOPLE, FIXED };
 
 static const char *copy(const struct message_context *c, const char *text)
 {
@@ -65,14 +62,11 @@ static bool is_over(const struct schedule_item *item)
 }
 
 static void put_headline(
-    struct strbuf *t,
-    const struct message_context *c,
-    const struct schedule_item *item,
-    enum wording wording)
+    struct strbuf *t, const struct message_context *c, const struct schedule_item *item)
 {
     const struct schedule_entry *e = item->entry;
     char duration[PART_MAX], resolved[PHRASE_MAX];
-    const char *title = wording == FIXED ? e->alert.fixed_title : e->alert.title;
+    const char *title = e->alert.title;
 
     if (!is_over(item)) {
         strbuf_printf(t, "%s%s", item->news == NEWS_REMINDER ? "Still: " : "", title);
@@ -80,12 +74,12 @@ static void put_headline(
     }
     if (item->news == NEWS_MISSED) {
         strbuf_printf(t, "Came and went: %s", title);
-    } else if (notify_resolved(c->status, &e->alert, wording == FIXED, resolved)) {
+    } else if (notify_resolved(c->status, &e->alert, resolved)) {
         strbuf_printf(t, "%s", resolved);
     } else {
         strbuf_printf(t, "Resolved: %s", title);
     }
-    if (!e->is_inherited && (wording == FIXED || !e->alert.is_start_unknown)) {
+    if (!e->is_inherited && !e->alert.is_start_unknown) {
         strbuf_printf(t, ", after %s", duration_of(e->seen_ms - e->began_ms, duration));
     }
 }
@@ -113,12 +107,12 @@ static void put_origin(
 }
 
 static const char *title_of_alerts(
-    const struct message_context *c, const struct schedule_batch *batch, enum wording wording)
+    const struct message_context *c, const struct schedule_batch *batch)
 {
     char buffer[NOTIFICATION_TEXT_MAX];
     struct strbuf t = strbuf_of(buffer, sizeof buffer);
 
-    put_headline(&t, c, &batch->items[0], wording);
+    put_headline(&t, c, &batch->items[0]);
     if (batch->n > 1) {
         strbuf_printf(&t, " (and %u more)", batch->n - 1);
     }
@@ -126,7 +120,7 @@ static const char *title_of_alerts(
 }
 
 static const char *text_of_alerts(
-    const struct message_context *c, const struct schedule_batch *batch, enum wording wording)
+    const struct message_context *c, const struct schedule_batch *batch)
 {
     char buffer[NOTIFICATION_TEXT_MAX];
     struct strbuf t = strbuf_of(buffer, sizeof buffer);
@@ -140,7 +134,7 @@ static const char *text_of_alerts(
     }
     for (unsigned i = 1; i < batch->n && i < ALERTS_LISTED; i++) {
         strbuf_printf(&t, "%s", i == 1 ? "\n" : "");
-        put_headline(&t, c, &batch->items[i], wording);
+        put_headline(&t, c, &batch->items[i]);
         strbuf_printf(&t, ".\n");
     }
     if (batch->n > ALERTS_LISTED) {
@@ -180,10 +174,8 @@ struct notification message_of_alerts(const struct message_context *c, struct sc
     struct notification n = empty_message(c);
 
     lead_with_gravest(batch);
-    n.title = title_of_alerts(c, batch, FOR_PEOPLE);
-    n.text = text_of_alerts(c, batch, FOR_PEOPLE);
-    n.fixed_title = title_of_alerts(c, batch, FIXED);
-    n.fixed_text = text_of_alerts(c, batch, FIXED);
+    n.title = title_of_alerts(c, batch);
+    n.text = text_of_alerts(c, batch);
     n.severity = batch->is_critical          ? NOTIFICATION_CRITICAL
                  : is_over(&batch->items[0]) ? NOTIFICATION_INFO
                                              : NOTIFICATION_WARNING;
@@ -244,19 +236,6 @@ static void quote_values(json_t *values)
     }
 }
 
-/* The lines of the events of a message, in both wordings. */
-struct event_list {
-    struct node_hosts nodes;
-    struct strbuf for_people, fixed;
-};
-
-/* Takes the reference of @sentence, which may be NULL. */
-static void put_sentence(struct strbuf *t, json_t *sentence)
-{
-    strbuf_printf(t, "%s\n", sentence == NULL ? "" : json_string_value(sentence));
-    json_decref(sentence);
-}
-
 static void put_time(struct strbuf *t, const struct message_context *c, const json_t *event)
 {
     const long long at_ms = member_number(event, "at_ms");
@@ -270,9 +249,8 @@ static void put_time(struct strbuf *t, const struct message_context *c, const js
     }
 }
 
-static void put_event(struct event_list *list, const json_t *event)
+static void put_event(struct strbuf *t, const struct node_hosts *nodes, const json_t *event)
 {
-    static const struct node_hosts no_names = { .n = 0 };
     json_t *values = json_deep_copy(event);
     char line[PHRASE_MAX];
 
@@ -283,21 +261,14 @@ static void put_event(struct event_list *list, const json_t *event)
             "({vendor})].",
             values,
             line);
-        strbuf_printf(&list->for_people, "%s\n", line);
-        strbuf_printf(&list->fixed, "%s\n", line);
+        strbuf_printf(t, "%s\n", line);
     } else {
-        const char *kind = member_text(values, "kind");
-        const char *phrase = fixed_words(FIXED_SENTENCE, kind, event_phrase(kind));
+        json_t *sentence = event_sentence(values, nodes);
 
-        put_sentence(&list->for_people, event_sentence(values, &list->nodes));
-        put_sentence(&list->fixed, event_sentence_by(phrase, values, &no_names));
+        strbuf_printf(t, "%s\n", sentence == NULL ? "" : json_string_value(sentence));
+        json_decref(sentence);
     }
     json_decref(values);
-}
-
-static bool has_room(const struct event_list *list)
-{
-    return list->for_people.n < LIST_MAX && list->fixed.n < LIST_MAX;
 }
 
 static const char *text_of_events(
@@ -325,7 +296,7 @@ static struct notification_item item_of_event(const struct message_context *c, c
     };
 }
 
-/* Returns the title for people if @events are all that the same backup server has answered. */
+/* Returns the title if @events are all that the same backup server has answered. */
 static const char *title_of_backup(const struct message_context *c, const json_t *events)
 {
     const json_t *first = json_array_get(events, 0);
@@ -353,20 +324,17 @@ struct notification message_of_events(
 {
     struct notification_item *items = arena_array(c->arena, json_array_size(events), sizeof *items);
     const json_t *first = json_array_get(events, 0);
-    char headline[PART_MAX], for_people[NOTIFICATION_TEXT_MAX], fixed[NOTIFICATION_TEXT_MAX];
+    const struct node_hosts nodes = advice_names(c->status);
+    char headline[PART_MAX], text[NOTIFICATION_TEXT_MAX];
     struct strbuf title = strbuf_of(headline, sizeof headline);
-    struct event_list list = {
-        .nodes = advice_names(c->status),
-        .for_people = strbuf_of(for_people, sizeof for_people),
-        .fixed = strbuf_of(fixed, sizeof fixed),
-    };
+    struct strbuf lines = strbuf_of(text, sizeof text);
     unsigned n_listed = 0;
 
-    for (; items != NULL && n_listed < json_array_size(events) && has_room(&list); n_listed++) {
+    for (; items != NULL && n_listed < json_array_size(events) && lines.n < LIST_MAX; n_listed++) {
         const json_t *event = json_array_get(events, n_listed);
 
-        put_time(&list.for_people, c, event);
-        put_event(&list, event);
+        put_time(&lines, c, event);
+        put_event(&lines, &nodes, event);
         items[n_listed] = item_of_event(c, event);
     }
     if (n_total > 1) {
@@ -380,11 +348,9 @@ struct notification message_of_events(
 
     struct notification n = empty_message(c);
 
-    n.fixed_title = title_of(c, &title);
     n.title = n_total == json_array_size(events) ? title_of_backup(c, events) : NULL;
-    n.title = n.title == NULL ? n.fixed_title : n.title;
-    n.text = text_of_events(c, &list.for_people, n_total - n_listed);
-    n.fixed_text = text_of_events(c, &list.fixed, n_total - n_listed);
+    n.title = n.title == NULL ? title_of(c, &title) : n.title;
+    n.text = text_of_events(c, &lines, n_total - n_listed);
     n.severity = NOTIFICATION_INFO;
     n.items = items;
     n.n_items = n_listed;

@@ -5,7 +5,6 @@
 
 #include "base/hash.h"
 #include "server/config/values.h"
-#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/manage/admin/status/alert_list.h"
 #include "server/manage/admin/status/pair.h"
@@ -165,7 +164,6 @@ void notify_convert(
     (void)snprintf(ret->network, sizeof ret->network, "%s", text_of(a->network));
     (void)snprintf(ret->subject, sizeof ret->subject, "%s", text_of(a->subject));
     (void)snprintf(ret->title, sizeof ret->title, "%s", text_of(a->title));
-    (void)snprintf(ret->fixed_title, sizeof ret->fixed_title, "%s", text_of(a->fixed_title));
     (void)snprintf(ret->effect, sizeof ret->effect, "%s", text_of(a->effect));
     (void)snprintf(
         ret->step, sizeof ret->step, "%s", a->steps.n == 0 ? "" : text_of(a->steps.at[0]));
@@ -224,13 +222,9 @@ static json_int_t successor_of(const struct status *status, const struct notify_
 }
 
 bool notify_resolved(
-    const struct status *status,
-    const struct notify_alert *a,
-    bool has_fixed_words,
-    char out[PHRASE_MAX])
+    const struct status *status, const struct notify_alert *a, char out[PHRASE_MAX])
 {
-    const char *own = alert_spec(alert_kind_named(a->kind))->resolved;
-    const char *phrase = has_fixed_words ? fixed_words(FIXED_END, a->kind, own) : own;
+    const char *phrase = alert_spec(alert_kind_named(a->kind))->resolved;
     const struct status_member *member = status_member_of(status, a->node);
     const struct node_hosts nodes = advice_names(status);
     json_t *values = json_pack(
@@ -249,9 +243,7 @@ bool notify_resolved(
     if (member == NULL && successor_of(status, a) != 0) {
         (void)json_object_set_new(values, "successor", json_integer(successor_of(status, a)));
     }
-    if (!has_fixed_words) {
-        node_hosts_set(&nodes, values);
-    }
+    node_hosts_set(&nodes, values);
     (void)phrase_write(text_of(phrase), values, out);
     json_decref(values);
     return out[0] != '\0';

@@ -47,9 +47,6 @@ unsigned notify_select_alerts(
 
 /* Writes the headline of the end of @a. Returns false if its row has none. */
 bool notify_resolved(
-    const struct status *status,
-    const struct notify_alert *a,
-    bool has_fixed_words,
-    char out[PHRASE_MAX]);
+    const struct status *status, const struct notify_alert *a, char out[PHRASE_MAX]);
 
 #endif

@@ -7,24 +7,10 @@
 
 #include "base/log.h"
 #include "replication/dir_file.h"
-#include "server/manage/admin/common/fixed_words.h"
-#include "server/manage/admin/common/phrase.h"
 #include "server/services/json/member.h"
 #include "server/services/json/rows.h"
 
 static const char file_name[] = "notified";
-
-/* Returns the fixed title in @row. Before 0.9.0 the file had none, but all that it is made of. */
-static const char *fixed_title_of(const json_t *row, char out[PHRASE_MAX])
-{
-    const char *phrase = fixed_words(FIXED_TITLE, member_text(row, "kind"), "");
-
-    if (json_object_get(row, "fixed_title") != NULL) {
-        return member_text(row, "fixed_title");
-    }
-    return strstr(phrase, "{node}") == NULL ? member_text(row, "title")
-                                            : phrase_write(phrase, row, out);
-}
 
 static void restore(struct schedule *s, const json_t *row)
 {
@@ -32,7 +18,6 @@ static void restore(struct schedule *s, const json_t *row)
         .key = (uint32_t)member_number(row, "key"),
         .node = (uint32_t)member_number(row, "node"),
     };
-    char title[PHRASE_MAX];
 
     /* A file of version 0.5 has no variant. */
     a.variant =
@@ -41,7 +26,6 @@ static void restore(struct schedule *s, const json_t *row)
     (void)snprintf(a.network, sizeof a.network, "%s", member_text(row, "network"));
     (void)snprintf(a.subject, sizeof a.subject, "%s", member_text(row, "subject"));
     (void)snprintf(a.title, sizeof a.title, "%s", member_text(row, "title"));
-    (void)snprintf(a.fixed_title, sizeof a.fixed_title, "%s", fixed_title_of(row, title));
     schedule_restore(s, &a, (uint64_t)member_number(row, "counter"));
 }
 
@@ -66,7 +50,7 @@ static json_t *row_of(const struct schedule *s, const struct schedule_entry *e)
 {
     /* clang-format off */
     return json_pack(
-        "{s:I, s:I, s:I, s:I, s:I, s:o, s:o, s:o, s:o, s:o}",
+        "{s:I, s:I, s:I, s:I, s:I, s:o, s:o, s:o, s:o}",
         "receiver", (json_int_t)s->receiver,
         "key", (json_int_t)e->alert.key,
         "variant", (json_int_t)e->told_variant,
@@ -75,8 +59,7 @@ static json_t *row_of(const struct schedule *s, const struct schedule_entry *e)
         "kind", rows_text(e->alert.kind),
         "network", rows_text(e->alert.network),
         "subject", rows_text(e->alert.subject),
-        "title", rows_text(e->alert.title),
-        "fixed_title", rows_text(e->alert.fixed_title));
+        "title", rows_text(e->alert.title));
     /* clang-format on */
 }
 

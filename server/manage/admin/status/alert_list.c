@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/manage/admin/common/fixed_words.h"
 #include "server/manage/admin/common/phrase.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/services/json/rows.h"
@@ -135,18 +134,6 @@ static bool is_flagged(const struct alerts *a, const char *flag)
     return flag != NULL && json_is_true(json_object_get(a->values, flag));
 }
 
-/* Returns the title for programs and webhooks, in which nodes go by their numbers. */
-static const char *fixed_title_of(const struct alerts *a, const struct alert_spec *spec)
-{
-    json_t *values = json_copy(a->values);
-    char title[PHRASE_MAX];
-
-    (void)json_object_del(values, PHRASE_NODE_NAMES);
-    (void)phrase_write(fixed_words(FIXED_TITLE, spec->kind, spec->title), values, title);
-    json_decref(values);
-    return status_text(a->arena, bytes_of_text(title));
-}
-
 static void append(struct alerts *a, enum alert_severity severity, const struct alert_spec *spec)
 {
     static const char *const names[ALERT_SEVERITIES] = { "critical", "warning" };
@@ -170,7 +157,6 @@ static void append(struct alerts *a, enum alert_severity severity, const struct 
         .subject = a->subject,
         .since = a->since,
         .title = status_text(a->arena, bytes_of_text(title)),
-        .fixed_title = fixed_title_of(a, spec),
         .effect = expand(a, spec->effect),
         .summary = summary_of(a, spec),
         .details = a->details,

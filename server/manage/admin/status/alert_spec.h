@@ -81,7 +81,6 @@ enum {
  * causes.c says which alerts follow from another.
  *
  * A notification has the title, the effect and the first step: at most 33 words together.
- * Programs and webhooks keep the released `title` and `resolved` (common/fixed_words.h).
  */
 struct alert_spec {
     const char *kind;

@@ -371,7 +371,6 @@ static void write_receiver(struct yaml_out *y, const struct node_receiver *r)
     write_if_set(y, "password-file", r->password_file);
     write_if_set(y, "token-file", r->token_file);
     write_if_set(y, "ca", r->ca);
-    yaml_out_switch(y, "host-names", r->takes_host_names ? "yes" : NULL);
     yaml_out_pair(y, "only", r->only == RECEIVER_ONLY_CRITICAL ? "critical" : NULL);
     if (r->also.n > 0) {
         write_event_kinds(y, node_text(r->also));

@@ -125,15 +125,6 @@ void notification_texts(const struct notification *n, struct notification_texts 
     (void)notification_clean(n->link, NOTIFICATION_ONE_LINE, t->link, sizeof t->link);
 }
 
-void notification_fixed_texts(const struct notification *n, struct notification_texts *ret_texts)
-{
-    const struct notification fixed = { .title = n->fixed_title,
-                                        .text = n->fixed_text,
-                                        .link = n->link };
-
-    notification_texts(&fixed, ret_texts);
-}
-
 char *notification_body(const struct notification_texts *t, char out[NOTIFICATION_BODY_MAX])
 {
     const char *gap = t->text[0] != '\0' && t->link[0] != '\0' ? "\n\n" : "";

@@ -48,8 +48,6 @@ struct notification {
     const char *link;  /* to the dashboard */
     unsigned n_items;
     const struct notification_item *items;
-    /* For programs and webhooks: `title` and `text` with the released headlines and events. */
-    const char *fixed_title, *fixed_text;
 };
 
 /* Quotes @name, which a client has chosen, for the text of a notification: between backquotes,
@@ -74,9 +72,6 @@ struct notification_texts {
 };
 
 void notification_texts(const struct notification *n, struct notification_texts *ret_texts);
-
-/* The same from `fixed_title` and `fixed_text`. */
-void notification_fixed_texts(const struct notification *n, struct notification_texts *ret_texts);
 
 /* Writes the text, and the link below it. Returns @out. */
 char *notification_body(const struct notification_texts *t, char out[NOTIFICATION_BODY_MAX]);

@@ -156,11 +156,7 @@ struct outbound_result send_program(const struct sending *s)
     list_kinds(n, "LEASEHOLD_FIRING", NOTIFICATION_FIRING, firing);
     list_kinds(n, "LEASEHOLD_RESOLVED", NOTIFICATION_RESOLVED, resolved);
     list_kinds(n, "LEASEHOLD_EVENTS", NOTIFICATION_EVENT, events);
-    if (s->receiver->takes_host_names) {
-        notification_texts(n, &t);
-    } else {
-        notification_fixed_texts(n, &t);
-    }
+    notification_texts(n, &t);
     (void)snprintf(input, sizeof input, "%s\n", notification_body(&t, body));
     (void)snprintf(title, sizeof title, "LEASEHOLD_TITLE=%s", t.title);
     (void)snprintf(

@@ -42,11 +42,10 @@ static json_t *item_json(const struct notification_item *item)
 
 char *format_webhook(const struct notification *n)
 {
-    struct notification_texts t, fixed;
+    struct notification_texts t;
     json_t *items = json_array();
 
     notification_texts(n, &t);
-    notification_fixed_texts(n, &fixed);
     for (unsigned i = 0; i < n->n_items; i++) {
         (void)json_array_append_new(items, item_json(&n->items[i]));
     }
@@ -59,9 +58,9 @@ char *format_webhook(const struct notification *n)
         "severity",
         notification_severity_name(n->severity),
         "title",
-        fixed.title,
+        t.title,
         "message",
-        fixed.text,
+        t.text,
         "display_title",
         t.title,
         "display_message",

@@ -46,9 +46,8 @@ struct notify_alert {
     uint32_t node;     /* 0: none */
     char kind[32], network[NETWORK_NAME_MAX], subject[256];
     char title[NOTIFICATION_TITLE_MAX], effect[400];
-    char fixed_title[NOTIFICATION_TITLE_MAX]; /* for programs and webhooks */
-    char step[600];                           /* the first one */
-    int64_t found_ms;                         /* wall time of the status that had it */
+    char step[600];   /* the first one */
+    int64_t found_ms; /* wall time of the status that had it */
     int64_t since_ms; /* wall time of its start; 0: the status does not say */
 
     /* For people alone */
