@@ -117,7 +117,7 @@ def test_home_leads_from_a_full_pool_to_a_larger_one(lab, page):
     page.until(lambda: page.driver.title == "(1) 1 thing needs you, lab")
     alert = "1 thing needs you CRITICAL lan is full lan: no address of 192.168.77.0/24 is free; enlarge its pools - Enlarge"
     assert wait_for(lambda: alert in shown(node, "status"))
-    head = "New clients in lan get no address; known ones keep theirs.\ncluster lab"
+    head = "New clients in lan get no address; known ones keep theirs.\n"
     assert wait_for(lambda: node.ctl("status", check=False).startswith(head))
     page.press("Add addresses")
     page.press("Review and apply")
@@ -291,13 +291,12 @@ def test_a_role_sees_only_the_buttons_that_it_may_use(lab, page, role, buttons):
     assert seen == ["Download the certificates", *buttons]
 
 
-def test_addresses_of_earlier_versions_lead_to_their_pages(lab, page):
-    for old, words in (("overview", "1 thing needs you"), ("nodes", "All nodes answer"), ("pools", "Networks"),
-                       ("leases?search=desk-1", "Clients"), ("reservations", "Clients"), ("blocks", "Clients"),
-                       ("machines?shown=refused", "Why do they get no address?"), ("machine?address=192.168.77.9", "printer"),
-                       ("constructor/%", "1 thing needs you")):
-        page.go(old)
-        page.until(lambda w=words: page.text_of("h1") == w)
+def test_an_unknown_address_leads_to_the_first_page(lab, page):
+    for unknown in "overview", "constructor/%":
+        page.go("cluster")
+        page.until(lambda: page.text_of("h1") == "All nodes answer")
+        page.go(unknown)
+        page.until(lambda: page.text_of("h1") == "1 thing needs you")
 
 
 def test_every_page_fits_can_be_read_and_keeps_names_as_text(lab, page):

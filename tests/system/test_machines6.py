@@ -150,7 +150,7 @@ def test_the_command_line_lists_and_shows_leases_and_prints_no_octet_of_a_relay(
 def test_status_and_metrics_tell_who_serves_and_that_a_pool_has_only_what_is_reserved(lab):
     text = lab.node.ctl("status")
     assert f"server DUID {lab.nas.server.hex(':')}" in text and re.search(r"^lan +lan0 +open +IPv6 +1$", text, re.M), text
-    assert "CRITICAL: far: no prefix of 2001:db8:9000::/55 is free" in text
+    assert " far: no prefix of 2001:db8:9000::/55 is free" in text
     networks = ask(lab, "networks?sort=fullest")["networks"]
     assert [(n["network"], n["ipv6"]["full"]) for n in networks] == [("far", True), ("lan", False)]
     assert [p["free"] for p in ask(lab, "prefixes")["pools"]] == [255, 0]

@@ -110,7 +110,7 @@ def test_a_large_subnet_is_counted_by_blocks(lab):
 
 
 def test_the_keyboard_walks_the_map_and_names_stay_text(lab, browser):
-    browser.go("pools")
+    browser.go("networks")
     browser.sees("94 free")
     browser.looks_right("networks")
     browser.press("lan")

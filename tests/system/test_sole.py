@@ -48,7 +48,7 @@ def test_a_machine_that_takes_an_address_of_the_cluster_is_told_as_long_as_it_ha
         assert wait_for(lambda: is_told(lab, address, stranger.mac, whose))
         assert watch.seconds() < TOLD_S
         said = next(x for x in node.ctl("status").splitlines() if stranger.mac in x)
-        assert said.startswith(f"CRITICAL: lan: another host, {stranger.mac}, has {address}")
+        assert said.strip().startswith(f"lan: another host, {stranger.mac}, has {address}")
         assert said.endswith("give that host another address")
         assert (f'leasehold_network_problem{{kind="address-conflict",network="lan",address="{address}"}} 3'
                 in ask_for_text(node, "GET", "/metrics")[2])

@@ -48,7 +48,7 @@ def test_a_network_without_a_link_is_told_until_a_node_or_a_relay_serves_it(lab)
     assert wait_for(lambda: all(
         problems(n, "no-link")["guests"] == f"node 2 has 172.20.0.2 there: write {line} below links in its node.yaml, "
         "and start it again" for n in lab.nodes.values()), TOLD_S)
-    assert ("warning: guests: no node has a link to it, and no relayed request has arrived from it; node 2 has"
+    assert (" guests: no node has a link to it, and no relayed request has arrived from it; node 2 has"
             in third.ctl("status"))
     assert 'leasehold_network_problem{kind="no-link",network="guests",address=""} 1' in ask_for_text(first, "GET", "/metrics")[2]
 

@@ -83,7 +83,7 @@ def test_paused_nodes_are_shown_everywhere_but_pass_the_check(lab, page):
         assert wait_for(lambda: node.ctl("node", "drain", number, "--force", check=False))
     page.sees("Only node 1 is not paused")
     page.misses("All is well")
-    assert says(node, "^warning: if node 1 fails", r"^1 .* this node .* ready$", r"^2 .* up .* paused$")
+    assert says(node, "^ +if node 1 fails", r"^1 .* this node .* ready$", r"^2 .* up .* paused$")
     assert wait_for(lambda: subprocess.run([LEASEHOLD, "status", "--check", "--socket", node.socket]).returncode == 0)
     for number in "23":
         assert wait_for(lambda: node.ctl("node", "resume", number, check=False))

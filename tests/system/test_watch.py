@@ -178,7 +178,7 @@ def test_the_screen_is_made_anew_and_survives_a_restart_of_the_node(cluster):
     assert all(b"cluster lab, node 3" in s for s in screens()[:2])
     assert node.stop() == 0
     assert wait_for(lambda: b"no node answers" in screens()[-1])
-    assert wait_for(lambda: "\nwarning: node 3 is unreachable" in cluster.nodes[1].ctl("status"))
+    assert wait_for(lambda: "  node 3 is unreachable" in cluster.nodes[1].ctl("status"))
     node.start()
     assert wait_for(lambda: b"cluster lab, node 3" in screens()[-1])
     assert wait_for(lambda: "is unreachable" not in cluster.nodes[1].ctl("status"))
@@ -193,7 +193,8 @@ def test_a_screen_in_a_pipe_has_no_escapes_and_ends_with_its_reader(cluster):
     watching = subprocess.Popen([LEASEHOLD, "status", "--watch", "--socket", cluster.nodes[1].socket],
                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
     assert b"client" in watching.stdout.readline().lower()
-    assert watching.stdout.readline().startswith(b"cluster lab, node 1")
+    head = next(line for line in watching.stdout if line.startswith(b"cluster ") or b"\033" in line)
+    assert head.startswith(b"cluster lab, node 1")
     watching.stdout.close()
     assert wait_for(lambda: watching.poll() is not None)
 

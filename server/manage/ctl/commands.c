@@ -684,7 +684,7 @@ const struct ctl_command ctl_commands[] = {
                 "expires. The new one names the same addresses, or those of --address and "
                 "--service-address.\n\n"
                 "With ca in place of a node, it writes ca.pem again, with the same key, name and "
-                "period. That repairs a CA of version 0.5 or older, which Mbed TLS cannot read.",
+                "period. That repairs an old CA that Mbed TLS cannot read.",
         .options = OPTIONS(OPT(ADDRESS), OPT(SERVICE_ADDRESS), OPT(DIR), OPT(DAYS), OPT(JSON)),
         .run = ctl_pki_renew,
     },

@@ -1,6 +1,6 @@
 // Runs the frame: who may see the pages, which one is open, and the status every two seconds.
 
-import { at, draw, h, icon, link, to } from "./dashboard/dom.js";
+import { at, draw, h, icon, link } from "./dashboard/dom.js";
 import { nodesTitle } from "./dashboard/advice.js";
 import { access, ask, learnRole, Refused, Unable } from "./dashboard/ask.js";
 import { busyWith } from "./dashboard/busy.js";
@@ -10,7 +10,7 @@ import { nodeName, nodeTitle } from "./dashboard/nodes.js";
 import { colourOf, oneOfEachKind } from "./dashboard/problem.js";
 import { isRestarting } from "./dashboard/recovery.js";
 import { watchForSilence } from "./dashboard/silence.js";
-import { frame, isSingle, keep, state, where } from "./dashboard/state.js";
+import { frame, isSingle, state, where } from "./dashboard/state.js";
 import { learnNames } from "./dashboard/verbatim.js";
 import { ago, prose, sentence } from "./dashboard/words.js";
 import { resumeJob } from "./dashboard/jobs.js";
@@ -35,15 +35,6 @@ import * as tokens from "./dashboard/page_tokens.js";
 const PERIOD_MS = 2000;
 const PAGES = { home, networks, address: network, machines, machine, names, activity, cluster, provider, receivers, settings, stranger, accounts, tokens, backups };
 const ABOVE = { address: "networks", machine: "machines", stranger: "home", provider: "accounts", tokens: "accounts" };
-const MOVED = { // addresses that people may have kept from earlier versions
-  nodes: () => "cluster",
-  pools: () => "networks",
-  leases: ({ search }) => to("machines", { search }),
-  reservations: () => "machines?show=static",
-  blocks: () => "machines?show=blocked",
-  machine: ({ address }) => address && to("machine", address),
-  machines: ({ shown, search }) => shown && to("machines", { show: shown === "refused" ? "none" : shown, search }),
-};
 
 let page = null; // the open one: its module, its data, and what was drawn from them
 let heard = 0, timer = 0, round = 0;
@@ -117,8 +108,6 @@ async function load(isDue) {
 const closeDialogs = () => document.querySelectorAll("dialog").forEach((dialog) => dialog.close());
 
 function open() {
-  const moved = Object.hasOwn(MOVED, where().name) && MOVED[where().name](where().query);
-  if (moved) keep(moved);
   closeDialogs();
   const { name: asked, rest } = where(), name = Object.hasOwn(PAGES, asked) ? asked : "home";
   page = { name, module: name === "networks" && rest[0] ? network : PAGES[name], turn: 0 };

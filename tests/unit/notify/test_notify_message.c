@@ -511,6 +511,7 @@ TEST(off_for_now_gives_people_no_message_until_the_node_is_back)
         status.members.at[0].age_ms = -1;
         if (!is_for_people) {
             assert_has(next_message(60).title, "office: Node 2 goes on alone");
+            assert_string_equal(next_message(60).items[0].kind, "node-silent");
         }
         assert_silence(3600);
         status.members.at[0].returning = false;

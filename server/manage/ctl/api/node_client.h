@@ -21,7 +21,7 @@ struct node_request {
     const char *file;    /* the path of the file that the body comes from, or NULL */
     bool wants_bytes;    /* the response is not JSON */
     bool is_quiet;       /* print no error on failure */
-    bool may_be_missing; /* older nodes lack the route: their 404 is no failure */
+    bool may_be_missing; /* a 404 is no failure */
     bool may_be_invalid; /* the caller has another way to ask: a 400 is no failure */
     bool may_be_busy;    /* the caller asks again: a 503 is no failure */
 
@@ -42,7 +42,7 @@ struct node_response {
     json_t *body; /* NULL if it was not JSON */
     char *bytes;  /* the raw body, with wants_bytes */
     size_t n_bytes;
-    bool is_missing; /* with may_be_missing: the node does not know the route */
+    bool is_missing; /* with may_be_missing: the node has answered 404 */
     bool is_invalid; /* with may_be_invalid: the node does not understand the request */
     bool is_busy;    /* with may_be_busy: other queries were ahead */
 };

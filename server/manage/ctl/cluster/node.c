@@ -20,7 +20,6 @@ static json_t *state_of(const json_t *row)
     json_t *unserved = json_object_get(row, "unserved");
     size_t n = json_array_size(unserved);
     const char *first = json_string_value(json_array_get(unserved, 0));
-    bool has_serving = json_object_get(row, "serving") != NULL; /* older nodes omit it */
 
     if (!member_is_true(row, "fresh")) {
         return json_string(member_number(row, "age_ms") < 0 ? "never heard" : "silent");
@@ -39,9 +38,8 @@ static json_t *state_of(const json_t *row)
     }
     if (!member_is_true(row, "majority") || first == NULL) {
         return json_string(
-            member_is_true(row, "majority") && (member_is_true(row, "serving") || !has_serving)
-                ? "serving"
-                : "not serving");
+            member_is_true(row, "majority") && member_is_true(row, "serving") ? "serving"
+                                                                              : "not serving");
     }
     return n == 1 ? json_sprintf("not serving %s", first)
                   : json_sprintf("not serving %s and %zu more", first, n - 1);

@@ -12,8 +12,6 @@
 
 /* `leasehold sql`: runs a read-only query on a node's database, and prints the rows. */
 
-/* A node before 0.8 ignores `stream`, and one before 0.7 `all`. They report a result that they have
- * cut as truncated. */
 static char *body_of(const char *statement, uint64_t limit, bool is_export)
 {
     json_t *body = is_export

@@ -54,7 +54,6 @@ static void print_level(const json_t *s, bool is_brief)
     (void)putchar('\n');
 }
 
-/* Nodes before 0.6.0 do not name their file. */
 static void print_config(const json_t *s)
 {
     char *path = table_text(member_text(s, "config_file"));
@@ -158,79 +157,30 @@ static const char *text_at(const json_t *list, size_t i)
     return text == NULL ? "" : text;
 }
 
-static void print_line(const char *before, const char *text)
+static void print_line(const char *text)
 {
     char *clean = table_text(text);
 
-    (void)printf("%s%s\n", before, clean == NULL ? "" : clean);
+    (void)puts(clean == NULL ? "" : clean);
     free(clean);
-}
-
-static void print_lines(const char *before, const json_t *list)
-{
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        print_line(before, text_at(list, i));
-    }
-}
-
-/* Prints one line per alert, and its details and steps indented, for a pipe. */
-static void print_alerts(const json_t *s)
-{
-    size_t i = 0;
-    json_t *alert = NULL;
-
-    json_array_foreach(json_object_get(s, "alerts"), i, alert)
-    {
-        bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
-
-        print_line(is_critical ? "CRITICAL: " : "warning: ", member_text(alert, "text"));
-        print_lines("  ", json_object_get(alert, "details"));
-        print_lines("  - ", json_object_get(alert, "steps"));
-    }
-}
-
-/* Nodes before 0.5.0 send no verdict. */
-static void print_older_headline(const json_t *s, const char *where)
-{
-    const size_t n = json_array_size(json_object_get(s, "alerts"));
-
-    if (n > 0) {
-        (void)printf("%zu %s you\n", n, n == 1 ? "thing needs" : "things need");
-    } else if (json_array_size(json_object_get(s, "refused")) > 0) {
-        (void)printf("The nodes are well, but some clients got no address: see %s\n", where);
-    } else {
-        (void)puts("All is well");
-    }
 }
 
 /* @where says where the details are: "below" or "above". */
 static void print_verdict(const json_t *s, const char *where)
 {
     const json_t *verdict = json_object_get(s, "verdict");
-
-    if (verdict == NULL) {
-        if (table_terminal_width(stdout) > 0) {
-            print_older_headline(s, where);
-        }
-        return;
-    }
-    if (table_terminal_width(stdout) == 0) {
-        print_line("", member_text(verdict, "clients"));
-        return;
-    }
-
     /* The news of a failure explains the rest. Otherwise the headline leads to the alerts. */
     const bool is_news = json_is_false(json_object_get(verdict, "may_change"));
 
     if (is_news) {
-        print_line("", member_text(verdict, "headline"));
+        print_line(member_text(verdict, "headline"));
     }
     table_print_paragraph(member_text(verdict, "clients"), 0);
     if (member_text(verdict, "outlook")[0] != '\0') {
         table_print_paragraph(member_text(verdict, "outlook"), 0);
     }
     if (!is_news) {
-        print_line("", member_text(verdict, "headline"));
+        print_line(member_text(verdict, "headline"));
     }
     if (json_array_size(json_object_get(verdict, "refused")) > 0) {
         (void)printf("Some clients got no address: see %s\n", where);
@@ -245,10 +195,8 @@ static void print_alert_steps(const json_t *alert)
     int column = printf("\n%-*s", ALERT_COLUMN, is_critical ? "CRITICAL" : "warning") - 1;
     char since[TABLE_TIME_MAX];
 
-    if (member_text(alert, "title")[0] != '\0') { /* older nodes send no title */
-        table_print_paragraph(member_text(alert, "title"), column);
-        (void)printf("%*s", column, "");
-    }
+    table_print_paragraph(member_text(alert, "title"), column);
+    (void)printf("%*s", column, "");
     table_print_paragraph(member_text(alert, "text"), column);
     if (member_text(alert, "since")[0] != '\0') {
         (void)printf(
@@ -273,9 +221,9 @@ static void print_followers(const json_t *alerts, size_t cause)
     }
 }
 
-/* Prints the alerts for a terminal, each with the steps that fix it. @is_brief gives only the
+/* Prints the alerts, each with the steps that fix it. @is_brief gives only the
  * titles of those that follow from another. */
-static void print_alerts_with_steps(const json_t *s, bool is_brief)
+static void print_alerts(const json_t *s, bool is_brief)
 {
     const json_t *alerts = json_object_get(s, "alerts");
 
@@ -342,7 +290,7 @@ static void print_members(const json_t *s, bool is_brief)
     static const char *const brief_names[] = { "NODE", "ADDRESS", "STATE", "VERDICT" };
     const json_t *judged = json_object_get(json_object_get(s, "verdict"), "nodes");
     const unsigned n_columns = is_brief ? ARRAY_LENGTH(brief_names) : ARRAY_LENGTH(names);
-    struct table *t = table_new(is_brief ? brief_names : names, n_columns - (judged == NULL));
+    struct table *t = table_new(is_brief ? brief_names : names, n_columns);
     long long index = member_number(s, "applied_index");
     size_t i = 0;
     json_t *m = NULL;
@@ -404,10 +352,9 @@ static json_t *answering(const json_t *s, const json_t *network, bool is_v6)
     {
         long long ms = member_number(n, "effective_ms");
         bool is_for_relays = member_is_true(n, "relays_only");
-        const json_t *answers =
-            json_object_get(/* nodes before 0.7.0 do not send it */
-                            find_same(json_object_get(judged, "nodes"), "node", n),
-                            is_v6 ? "answers6" : "answers4");
+        const json_t *answers = json_object_get(
+            find_same(json_object_get(judged, "nodes"), "node", n),
+            is_v6 ? "answers6" : "answers4");
 
         if (json_is_false(answers) || (!member_is_true(n, "serving") && !is_for_relays)) {
             continue;
@@ -546,9 +493,9 @@ static void add_pool(struct table *t, const json_t *pool)
 static void print_pools(const json_t *s)
 {
     const bool is_terminal = table_terminal_width(stdout) > 0;
-    const char *spare = is_terminal ? "SPARE" : "FREE AS SPARE";
-    const char *closed = is_terminal ? "FREEING" : "BEING FREED";
-    const char *const names[] = { "POOL", "", "SIZE", "USED", "RESERVED", "FREE", spare, closed };
+    const char *const names[] = {
+        "POOL", "", "SIZE", "USED", "RESERVED", "FREE", "SPARE", "FREEING"
+    };
     const json_t *pools = json_object_get(s, "pools");
     size_t n = json_array_size(pools);
     bool is_long = n > POOLS_ON_SCREEN && is_terminal;
@@ -581,44 +528,13 @@ static void print_pools(const json_t *s)
     free(sorted);
 }
 
-static void print_event_table(const json_t *s)
-{
-    static const char *const names[] = { "EVENT", "TIME", "NODE", "WHAT" };
-    struct table *t = table_new(names, ARRAY_LENGTH(names));
-    size_t i = 0;
-    json_t *e = NULL;
-
-    json_array_foreach(json_object_get(s, "events"), i, e)
-    {
-        json_t *const values[] = {
-            json_object_get(e, "kind"),
-            event_time(e),
-            json_object_get(e, "node"),
-            event_fields(e),
-        };
-
-        if (t != NULL) {
-            (void)table_add(t, values);
-        }
-        json_decref(values[1]);
-        json_decref(values[3]);
-    }
-    if (i > 0) {
-        print_section(t);
-    } else {
-        (void)table_free(t);
-    }
-}
-
 static void print_events(const json_t *s)
 {
     const json_t *events = json_object_get(s, "events");
 
-    if (!event_has_words(json_array_get(events, 0))) {
-        print_event_table(s);
-        return;
+    if (json_array_size(events) > 0) {
+        (void)putchar('\n');
     }
-    (void)putchar('\n');
     for (size_t i = 0; i < json_array_size(events); i++) {
         event_print_words(json_array_get(events, i));
     }
@@ -637,13 +553,8 @@ static void print_status(const void *data)
         table_terminal_width(stdout) > 0 && shown->line->values[CTL_OPTION_VERBOSE] == NULL;
 
     print_verdict(s, "below");
-    if (table_terminal_width(stdout) > 0) {
-        print_alerts_with_steps(s, is_brief);
-        print_head(s, is_brief);
-    } else {
-        print_head(s, is_brief);
-        print_alerts(s);
-    }
+    print_alerts(s, is_brief);
+    print_head(s, is_brief);
     ctl_print_file_notes(s);
     snapshot_secrets_advise(s);
     print_members(s, is_brief);

@@ -58,7 +58,7 @@ struct import_run {
     struct instant now;
     bool is_checking;
     bool may_replace; /* the leases of an earlier import */
-    bool replaces;    /* a row does; an older node, which lacks `replace`, never says so */
+    bool replaces;    /* a row does */
 };
 
 /* --- rows --- */

@@ -216,7 +216,7 @@ static int ask_if_exact(const struct ctl_line *line, bool *ret_is_exact)
 }
 
 /* Sends @exact, and searches for the argument if nobody ever had that name: "desk-1" must not find
- * "desk-10". An older node cannot search. Returns as node_call() does. */
+ * "desk-10". Returns as node_call() does. */
 static int ask_for_name(
     const struct ctl_line *line,
     const struct node_request *exact,
@@ -388,8 +388,7 @@ static int print_found(const struct ctl_line *line, const char *text, bool is_af
     char query[WHO_QUERY_MAX] = "";
     const struct node_request request = { .socket = ctl_socket(line),
                                           .route = REQUEST(list_machines),
-                                          .query = query,
-                                          .may_be_missing = true };
+                                          .query = query };
     struct node_response answer;
 
     if (!url_add_parameter(query, sizeof query, "search", text)) {
@@ -489,8 +488,7 @@ int ctl_who(const struct ctl_line *line)
 
     const char *at = read_at(line->values[CTL_OPTION_AT], utc);
 
-    if (!make_query(
-            line, is_word ? "who" : "address", at, query)) { /* nodes before 0.4 lack "who" */
+    if (!make_query(line, is_word ? "who" : "address", at, query)) {
         return ctl_fail(CTL_USAGE, "the command line is too long");
     }
 

@@ -51,7 +51,7 @@ json_t *row_name(const json_t *row)
     return own[0] == '\0' ? json_string(given) : json_sprintf("%s (%s)", given, own);
 }
 
-json_t *event_fields(const json_t *row)
+static json_t *fields_of(const json_t *row)
 {
     char *text = table_sentence(member_text(row, "fields"));
     json_t *fields = json_string(text == NULL ? "" : text);
@@ -69,7 +69,7 @@ json_t *event_about(const json_t *row)
 
     if (json_is_null(json_object_get(row, "address"))) {
         json_decref(name);
-        return event_fields(row);
+        return fields_of(row);
     }
 
     json_t *address = row_address(row);

@@ -22,9 +22,6 @@ json_t *row_client(const json_t *row);
  * differs. */
 json_t *row_name(const json_t *row);
 
-/* Returns the key=value fields of an event that concerns no lease. */
-json_t *event_fields(const json_t *row);
-
 /* Returns address, client and host name of a lease event, or the fields of any other event. */
 json_t *event_about(const json_t *row);
 

@@ -4,7 +4,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* The names by which a status calls the nodes, for a terminal. Nodes before 0.8.0 send none. */
+/* The names by which a status calls the nodes, for a terminal. */
 
 enum { MEMBER_NAME_MAX = 100 };
 

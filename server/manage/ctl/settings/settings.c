@@ -166,14 +166,13 @@ static json_t *ask_node(const struct ctl_line *line, struct bytes text, bool pri
         .body = text,
         .type = "application/yaml",
         .is_quiet = true,
-        .may_be_missing = true,
     };
     struct node_response answer = { .body = NULL };
     int exit = ctl_send(line, &request, NULL, &answer);
     json_t *warnings = json_incref(json_object_get(answer.body, "warnings"));
 
     if (prints && exit == CTL_DONE) {
-        ctl_print_judgement(answer.body);
+        node_print_warnings(answer.body);
     } else if (prints && exit == CTL_REFUSED) {
         (void)ctl_fail(0, "note: the node refused to compare the settings with the cluster");
     }

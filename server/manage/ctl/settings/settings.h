@@ -35,9 +35,6 @@ bool ctl_print_review(const json_t *forecast, const char *file);
 /* Prints the lines in which @text differs from the active settings, or an error. */
 void ctl_print_difference(const struct ctl_line *line, const char *text, const char *label);
 
-/* Prints the warnings in a node's @answer on settings, or that the node is too old to give any. */
-void ctl_print_judgement(const json_t *answer);
-
 /* With --ask, warns of zones that this resolver already has from elsewhere. Returns the exit
  * code. */
 int ctl_warn_zones(const struct ctl_line *line, const struct settings *settings);

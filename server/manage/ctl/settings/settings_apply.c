@@ -47,24 +47,6 @@ static void print_examples(const json_t *forecast, const char *effect, const cha
     }
 }
 
-void ctl_print_judgement(const json_t *answer)
-{
-    const json_t *misplaced = json_object_get(answer, "misplaced");
-
-    if (json_object_get(answer, "warnings") != NULL) {
-        node_print_warnings(answer);
-        return;
-    }
-    (void)ctl_fail(
-        0, "note: the node has an older version, which gives fewer warnings on settings");
-    for (size_t i = 0; i < json_array_size(misplaced); i++) {
-        (void)ctl_fail(
-            0,
-            "warning: this node will answer only relays on %s: it has no address in the subnets",
-            member_text(json_array_get(misplaced, i), "interface"));
-    }
-}
-
 /* The notes need no node, so they appear whatever it answers. */
 static void print_notes(struct bytes text, const char *path)
 {
@@ -183,7 +165,7 @@ bool ctl_print_review(const json_t *forecast, const char *file)
         print_forecast(forecast, "");
     }
     review_text_print(forecast);
-    ctl_print_judgement(forecast);
+    node_print_warnings(forecast);
     return n_hit > UNCONFIRMED_CLIENTS_MAX || is_cut_off || is_risky || is_outdated;
 }
 
@@ -229,7 +211,7 @@ static int print_answer(
     int exit = CTL_DONE;
 
     if (!is_reviewed) {
-        ctl_print_judgement(answer);
+        node_print_warnings(answer);
     }
     if (line->values[CTL_OPTION_DRY_RUN] == NULL) {
         ctl_warn_of_undone(answer, file, !is_reviewed);
