@@ -125,7 +125,7 @@ def test_the_outage_and_the_recovery(lab, page):
     assert wait_for(lambda: (log := node.log_text()).count("event=quorum-lost") == log.count("event=quorum-regained"))
     failed = now()
     lab.kill(lab.nodes[2], lab.nodes[3])
-    assert says(node, "leasehold recover", r"\ANew clients get no address from node 1", "^1 .* no quorum$", "^lan .* nobody$")
+    assert says(node, "leasehold recover", "^New clients get no address from node 1", "^1 .* no quorum$", "^lan .* nobody$")
     page.misses("Review and apply")
     page.sees("Draft: ")
     page.go("cluster")

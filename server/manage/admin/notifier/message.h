@@ -5,8 +5,7 @@
 #include "server/services/notify/schedule/schedule.h"
 
 /* Writes the notifications for alerts and for events. Pure. Their memory comes from @arena, which
- * the caller checks for exhaustion; they do not refer to the other arguments. Each is written
- * twice: for people, and in the fixed words (fixed_words.h). */
+ * the caller checks for exhaustion; they do not refer to the other arguments. */
 
 struct message_context {
     const struct status *status;
