@@ -21,6 +21,10 @@
  * times of the pool and not of every class, or one class with long leases would block all pools.
  */
 
+/* A restore finishes the upgrades up to 0.9.0. It leaves the rest to `upgrade finish`, which also
+ * stores the settings with later defaults, and tells the operator of them. */
+enum { RESTORED_LEVEL_MIN = 10 };
+
 int store_image_read(struct bytes image, struct store_image *ret_image)
 {
     struct image_reader *from = NULL;
@@ -68,11 +72,9 @@ uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
 {
     /* Increment this when recluster() produces different rows, so that nodes which restored
      * differently refuse each other. */
-    enum { RULES = 4 };
+    enum { RULES = 5 };
 
-    const unsigned keeps_spares = has_lent_spares(image) ? 2 : 0; /* older versions free them */
-
-    return hash64(image, RULES << 8 | keeps_spares | identity) | 1;
+    return hash64(image, RULES << 8 | identity) | 1;
 }
 
 /* Forgets what belongs to the nodes of the old cluster, and gives the cluster the id @id. */
@@ -302,7 +304,7 @@ static int succeed(struct store *s, struct window w, const struct lineage *linea
 /* ---- Restoring a backup */
 
 /* A backup may be restored beside the original, so its lineage names no other cluster or node.
- * Several nodes restore without a @wall time, and must get the rows that older versions make. */
+ * Several nodes restore without a @wall time, so that all get the same rows. */
 static struct lineage lineage_of_restore(const struct store *s, uint64_t id, struct instant wall)
 {
     const struct instant now = s->meta.cluster_time;
@@ -348,6 +350,9 @@ int recluster(
     r = r == 0 && wall.ms != 0 ? skip_to(s, wall) : r;
     r = r == 0 && !has_lent_spares(image) ? restored_spares_free(s) : r;
     r = r == 0 ? succeed(s, (struct window){ .has_only_loans = false }, &lineage) : r;
+    r = r == 0
+            ? state_raise_level(s, RESTORED_LEVEL_MIN, s->meta.applied_index, s->meta.cluster_time)
+            : r;
     r = r == 0 ? begin_series(s, id, 1) : r;
     r = r == 0 ? record_restore(s, saved) : r;
     r = r == 0 ? forget_nodes(s, id) : r;

@@ -120,6 +120,7 @@ def test_one_node_alone_takes_up_the_backup_of_all(release):
         run(LEASEHOLD, "snapshot", "restore", os.path.join(release, "backup"), "--config", os.path.join(node.folder, "node.yaml"))
         node.start()
         assert wait_for(node.is_ready), node.log_text()[-3000:]
+        assert node.status()["feature_level"] >= 10, "a restore finishes the earlier upgrades"
         holds = ("held_until", "held_until_ms")  # a restore extends those that are shorter than a lease time
         assert not list(stored.lost(before, node, but=("cluster", "nodes", "tokens"), changing=holds))  # it is another one
         assert not node.sql("select 1 from tokens"), "a backup has no tokens"

@@ -4,7 +4,6 @@
 
 #include "base/err.h"
 #include "server/manage/admin/common/call.h"
-#include "server/manage/admin/common/feature_level.h"
 #include "server/services/pki/first_account.h"
 #include "storage/store_accounts.h"
 
@@ -73,22 +72,6 @@ static void propose(struct account_keeper *k, const struct command *command)
     (void)replica_propose(k->sources->replica, &k->proposal, command, CALL_PROPOSE_MS);
 }
 
-/* After the set-up has restored the backup of an older version, nobody could sign in to finish the
- * upgrade. */
-static void propose_level(struct account_keeper *k)
-{
-    uint32_t node = 0;
-    const struct command command = {
-        .kind = COMMAND_RAISE_LEVEL,
-        .raise_level.level = feature_level_possible(k->sources, &node),
-        .raise_level.author = bytes_of_text(AUTHOR),
-    };
-
-    if (command.raise_level.level > store_level(k->sources->store)) {
-        propose(k, &command);
-    }
-}
-
 static void propose_first(struct account_keeper *k)
 {
     struct secret_change change = {
@@ -119,7 +102,5 @@ void account_keeper_tick(struct account_keeper *k)
         k->has_first = false;
     } else if (store_has(k->sources->store, FEATURE_SECRETS)) {
         propose_first(k);
-    } else {
-        propose_level(k);
     }
 }
