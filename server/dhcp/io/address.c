@@ -13,19 +13,18 @@
 #include "base/check.h"
 #include "base/err.h"
 #include "base/log.h"
+#include "server/dhcp/io/netlink.h"
 
 enum {
     MARK = 0x4c,         /* IFA_PROTO: any value above the kernel's IFAPROT_KERNEL_LL */
     PREFIX_LENGTH = 32,  /* a host address, which adds no subnet route */
     REPLY_WAIT_MS = 200, /* the kernel replies before sendto() returns */
     REQUEST_MAX = 256,
-    REPLY_MAX = 16384,
 };
 
 struct addresses {
     struct mnl_socket *socket;
-    unsigned port, sequence;
-    _Alignas(struct nlmsghdr) uint8_t reply[REPLY_MAX];
+    unsigned sequence;
 };
 
 static bool open_socket(struct addresses *a)
@@ -36,7 +35,6 @@ static bool open_socket(struct addresses *a)
     if (a->socket == NULL || mnl_socket_bind(a->socket, 0, MNL_SOCKET_AUTOPID) < 0) {
         return false;
     }
-    a->port = mnl_socket_get_portid(a->socket);
     return setsockopt(mnl_socket_get_fd(a->socket), SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait) ==
            0;
 }
@@ -71,19 +69,8 @@ struct addresses *addresses_free(struct addresses *a)
 /* Sends a netlink request, and passes each reply to @on_reply. Returns 0 or the errno. */
 static int transact(struct addresses *a, struct nlmsghdr *request, mnl_cb_t on_reply, void *data)
 {
-    int r = MNL_CB_OK;
-
     request->nlmsg_seq = ++a->sequence;
-    if (mnl_socket_sendto(a->socket, request, request->nlmsg_len) < 0) {
-        return errno;
-    }
-    while (r > MNL_CB_STOP) {
-        ssize_t n = mnl_socket_recvfrom(a->socket, a->reply, sizeof a->reply);
-
-        r = n < 0 ? MNL_CB_ERROR
-                  : mnl_cb_run(a->reply, (size_t)n, a->sequence, a->port, on_reply, data);
-    }
-    return r < 0 ? errno : 0;
+    return netlink_transact(a->socket, request, on_reply, data);
 }
 
 static struct nlmsghdr *begin_request(

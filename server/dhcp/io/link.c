@@ -291,15 +291,15 @@ static struct interface_address interface_address_of(const struct link_state *li
     return a;
 }
 
-/* Lists none if the kernel has no IPv6. */
-static void read_addresses6(struct addresses *kernel, int fd, struct interface_addresses *all)
+/* Lists none if the kernel has no IPv6. Returns 0 or ERR_IO. */
+static int read_addresses6(struct addresses *kernel, int fd, struct interface_addresses *all)
 {
     struct own_address6 *list = NULL;
     unsigned n = 0;
 
     all->n6 = 0;
     if (addresses_list6(kernel, &list, &n) != 0) {
-        return;
+        return ERR_IO;
     }
     for (unsigned i = 0; i < n && all->n6 < INTERFACE_ADDRESSES_MAX; i++) {
         struct interface_address *a = &all->at6[all->n6];
@@ -315,6 +315,7 @@ static void read_addresses6(struct addresses *kernel, int fd, struct interface_a
         }
     }
     free(list);
+    return 0;
 }
 
 int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses)
@@ -343,9 +344,11 @@ int link_read_addresses(struct addresses *kernel, struct interface_addresses *re
             ret_addresses->n++;
         }
     }
-    read_addresses6(kernel, fd, ret_addresses);
+
+    const int r = read_addresses6(kernel, fd, ret_addresses);
+
     (void)close(fd);
-    return 0;
+    return r;
 }
 
 void own_addresses_free(struct own_addresses *own)

@@ -11,18 +11,18 @@
 
 #include "base/monotonic.h"
 #include "base/own.h"
+#include "server/dhcp/io/netlink.h"
 
 enum {
     REQUEST_MAX = 256,
-    REPLY_MAX = 32768,
+    NOTIFICATION_MAX = 32768,
     NOTIFICATIONS_PER_CALL = 4096,
 };
 
 struct kernel {
     struct mnl_socket *orders, *notifications;
     unsigned sequence;
-    _Alignas(struct nlmsghdr) uint8_t reply[REPLY_MAX];
-    _Alignas(struct nlmsghdr) uint8_t notification[REPLY_MAX];
+    _Alignas(struct nlmsghdr) uint8_t notification[NOTIFICATION_MAX];
 };
 
 /* Filters out the notifications of our own changes, which would overflow the socket. */
@@ -167,29 +167,8 @@ bool kernel_read_notifications(struct kernel *k, const struct kernel_listener *l
 /* Sends a netlink request, and reads all of its replies. Returns 0 or the errno. */
 static int transact(struct kernel *k, struct nlmsghdr *request, struct kernel_listener *listener)
 {
-    int fd = mnl_socket_get_fd(k->orders);
-    unsigned port = mnl_socket_get_portid(k->orders);
-    mnl_cb_t on_reply = listener == NULL ? NULL : parse_message;
-    int r = MNL_CB_OK;
-    int error = 0;
-
     request->nlmsg_seq = ++k->sequence;
-    if (mnl_socket_sendto(k->orders, request, request->nlmsg_len) < 0) {
-        return errno;
-    }
-    while (r > MNL_CB_STOP) {
-        ssize_t n = mnl_socket_recvfrom(k->orders, k->reply, sizeof k->reply);
-
-        if (n >= 0 || errno != EINTR) {
-            r = n < 0 ? MNL_CB_ERROR
-                      : mnl_cb_run(k->reply, (size_t)n, k->sequence, port, on_reply, listener);
-        }
-    }
-    error = r < 0 ? errno : 0;
-    while (r < 0 && recv(fd, k->reply, sizeof k->reply, MSG_DONTWAIT) > 0) {
-        /* Drains the rest of an aborted dump, which the next request would take for its reply. */
-    }
-    return error;
+    return netlink_transact(k->orders, request, listener == NULL ? NULL : parse_message, listener);
 }
 
 static struct nlmsghdr *begin_request(
