@@ -79,7 +79,19 @@ struct route route_of(
     case ROUTE_BROADCAST:
     case ROUTE_ROGUE_PROBE:
         route.address = IP4_BROADCAST;
+        route.copy_to = request->kind == REQUEST_RENEWING ? owned_address(request) : IP4_ANY;
         break;
     }
     return route;
+}
+
+struct route route_of_copy(const struct route *route)
+{
+    struct route copy = *route;
+
+    /* ARP might find another host, since the address may be refused for having two. */
+    copy.kind = is_ethernet(&route->hardware) ? ROUTE_RAW_UNICAST : ROUTE_UNICAST;
+    copy.address = route->copy_to;
+    copy.copy_to = IP4_ANY;
+    return copy;
 }

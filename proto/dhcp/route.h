@@ -18,6 +18,7 @@ struct route {
     uint16_t port;
     struct hardware hardware; /* the client's; used by ROUTE_RAW_UNICAST (Ethernet, 6 octets) */
     struct ip4 server_id;     /* source address, if it is one of ours; set by the caller */
+    struct ip4 copy_to; /* a broadcast also goes to this address of the client, unless IP4_ANY */
 };
 
 /*
@@ -25,13 +26,17 @@ struct route {
  * IP4_ANY. @always_broadcast replaces ROUTE_RAW_UNICAST by ROUTE_BROADCAST, for a client that did
  * not receive earlier OFFERs.
  *
- * A NAK without a relay is broadcast, except to a RENEWING client on another link. A relayed NAK
- * gets its broadcast flag from reply_build().
+ * A NAK without a relay is broadcast, except to a RENEWING client on another link. One on this link
+ * gets a copy at its address, where alone systemd-networkd and dhcpcd listen while they renew. A
+ * relayed NAK gets its broadcast flag from reply_build().
  */
 struct route route_of(
     const struct request *request,
     enum message_type type,
     struct ip4 yiaddr,
     bool always_broadcast);
+
+/* Returns the route of the copy that @route asks for. */
+struct route route_of_copy(const struct route *route);
 
 #endif

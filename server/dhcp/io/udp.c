@@ -456,6 +456,11 @@ void udp_send(
         return;
     }
     send_by(u, arrival, route, l->state.index, reply);
+    if (!ip4_is_any(route->copy_to)) {
+        const struct route copy = route_of_copy(route);
+
+        send_by(u, arrival, &copy, l->state.index, reply);
+    }
     if (is_routed && is_elsewhere(u, l, arrival, route->address)) {
         /* The first copy arrives only if a router on the link does proxy ARP for the address. */
         send_by(u, arrival, route, 0, reply);

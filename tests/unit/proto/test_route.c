@@ -167,6 +167,27 @@ TEST(rule_27_a_nak_is_broadcast_even_to_a_client_with_an_address)
     assert_int_equal(route(&h, MESSAGE_REQUEST, MESSAGE_NAK).kind, ROUTE_RELAY);
 }
 
+TEST(rule_27_a_renewing_client_also_gets_its_nak_in_a_frame_to_its_address)
+{
+    struct request_origin origin = { .was_unicast = true, .source = GIVEN, .source_port = 68 };
+    struct message_header h = packet_header();
+    struct request request;
+    struct route nak;
+
+    h.ciaddr = GIVEN;
+    packet_start(&packet, &h, MESSAGE_REQUEST);
+    assert_int_equal(message_parse(&message, packet_end(&packet)), 0);
+    assert_int_equal(request_of(&message, origin, &request), 0);
+    nak = route_of(&request, MESSAGE_NAK, IP4_ANY, false);
+    assert_int_equal(route_of_copy(&nak).kind, ROUTE_RAW_UNICAST);
+    assert_true(ip4_equal(route_of_copy(&nak).address, GIVEN));
+    nak.hardware.type = 32;
+    assert_int_equal(route_of_copy(&nak).kind, ROUTE_UNICAST);
+    assert_true(ip4_is_any(route_of(&request, MESSAGE_ACK, GIVEN, true).copy_to));
+    request.kind = REQUEST_REBINDING;
+    assert_true(ip4_is_any(route_of(&request, MESSAGE_NAK, IP4_ANY, false).copy_to));
+}
+
 /* It is behind a relay, which its renewal by unicast has not passed. */
 TEST(rule_27_a_client_on_another_link_is_refused_at_its_address)
 {
@@ -232,6 +253,7 @@ int main(void)
         cmocka_unit_test(rule_26_a_client_without_address_gets_a_frame_to_its_hardware_address),
         cmocka_unit_test(rule_26_a_client_that_did_not_hear_gets_broadcast),
         cmocka_unit_test(rule_27_a_nak_is_broadcast_even_to_a_client_with_an_address),
+        cmocka_unit_test(rule_27_a_renewing_client_also_gets_its_nak_in_a_frame_to_its_address),
         cmocka_unit_test(rule_27_a_client_on_another_link_is_refused_at_its_address),
         cmocka_unit_test(rule_58_an_inform_is_answered_by_unicast_to_ciaddr_or_source),
         cmocka_unit_test(rule_59_bootp_is_delivered_like_dhcp),
