@@ -44,13 +44,6 @@ static int classify_inform(struct request *q)
     return ip4_is_any(q->address) && ip4_is_any(q->relay) ? REQUEST_NO_ADDRESS : 0;
 }
 
-static int classify_bound(struct request *q, enum request_kind kind, struct ip4 address)
-{
-    q->kind = kind;
-    q->address = address;
-    return ip4_is_any(address) ? REQUEST_NO_ADDRESS : 0;
-}
-
 static int classify(struct request *q)
 {
     const struct message *m = q->message;
@@ -68,9 +61,13 @@ static int classify(struct request *q)
     case MESSAGE_REQUEST:
         return classify_request(q);
     case MESSAGE_DECLINE:
-        return classify_bound(q, REQUEST_DECLINE, message_requested_address(m));
+        q->kind = REQUEST_DECLINE;
+        q->address = message_requested_address(m);
+        return 0;
     case MESSAGE_RELEASE:
-        return classify_bound(q, REQUEST_RELEASE, m->header.ciaddr);
+        q->kind = REQUEST_RELEASE;
+        q->address = m->header.ciaddr;
+        return ip4_is_any(q->address) ? REQUEST_NO_ADDRESS : 0;
     case MESSAGE_INFORM:
         return classify_inform(q);
     default:

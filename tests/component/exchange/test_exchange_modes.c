@@ -46,6 +46,33 @@ TEST(rule_43_a_rapid_commit_leaves_when_it_is_committed)
     client_assert_reply(&node, MESSAGE_ACK, address);
 }
 
+TEST(rule_57_a_decline_without_an_address_means_the_rapid_commit_with_its_xid)
+{
+    struct client_message discover = rapid_discover(1);
+    struct client_message decline = { .type = MESSAGE_DECLINE, .client = 1, .xid = 8 };
+
+    lan_network()->rapid_commit = true;
+    apply();
+    discover.xid = 7;
+    (void)client_send(&node, discover);
+    one_node_commit(&node);
+
+    const struct ip4 declined = client_last_reply(&node)->header.yiaddr;
+
+    one_node_wait(&node, 1000);
+    assert_int_equal(client_send(&node, decline) + node.n_queued, 0);
+    assert_int_equal(count_of(REASON_NO_ADDRESS), 1);
+    decline.xid = discover.xid;
+    (void)client_send(&node, decline);
+    one_node_commit(&node);
+    assert_int_equal(count_of(REASON_DECLINED), 1);
+    (void)client_send(&node, rapid_discover(1));
+    one_node_commit(&node);
+    assert_int_not_equal(client_last_reply(&node)->header.yiaddr.value, declined.value);
+    one_node_wait(&node, 1000);
+    assert_int_equal(client_send(&node, decline) + node.n_queued, 0); /* a late copy */
+}
+
 TEST(rule_43_a_rapid_commit_that_the_log_refuses_is_silence_and_no_nak)
 {
     lan_network()->rapid_commit = true;
@@ -467,6 +494,7 @@ int main(void)
 #define CASE(name) \
     cmocka_unit_test_setup_teardown(name, exchange_case_setup, exchange_case_teardown)
         CASE(rule_43_a_rapid_commit_leaves_when_it_is_committed),
+        CASE(rule_57_a_decline_without_an_address_means_the_rapid_commit_with_its_xid),
         CASE(rule_43_a_rapid_commit_that_the_log_refuses_is_silence_and_no_nak),
         CASE(rule_43_without_the_setting_the_answer_is_an_offer_without_option_80),
         CASE(rule_61_the_next_stage_of_a_machine_is_offered_what_the_last_did_not_take_up),

@@ -316,11 +316,10 @@ TEST(rule_56_a_release_names_its_address)
         REQUEST_NO_ADDRESS);
 }
 
-TEST(rule_57_a_decline_names_its_address)
+TEST(rule_57_the_address_of_a_decline_is_not_its_ciaddr)
 {
-    assert_int_equal(
-        read_sketch((struct sketch){ .type = MESSAGE_DECLINE, .ciaddr = CLIENT }),
-        REQUEST_NO_ADDRESS);
+    assert_int_equal(read_sketch((struct sketch){ .type = MESSAGE_DECLINE, .ciaddr = CLIENT }), 0);
+    assert_true(request.kind == REQUEST_DECLINE && ip4_is_any(request.address));
 }
 
 TEST(rule_58_an_inform_without_ciaddr_is_about_its_source)
@@ -389,7 +388,7 @@ int main(void)
         cmocka_unit_test(rule_15_an_error_at_the_end_of_agent_information_is_tolerated),
         cmocka_unit_test(malformed_addresses_of_agent_information_are_not_guessed_at),
         cmocka_unit_test(rule_56_a_release_names_its_address),
-        cmocka_unit_test(rule_57_a_decline_names_its_address),
+        cmocka_unit_test(rule_57_the_address_of_a_decline_is_not_its_ciaddr),
         cmocka_unit_test(rule_58_an_inform_without_ciaddr_is_about_its_source),
         cmocka_unit_test(rule_60_a_forcerenew_or_leasequery_is_no_request),
         cmocka_unit_test(what_policy_looks_at_is_lent_from_the_message),

@@ -160,6 +160,16 @@ static struct ip4 address_meant(const struct exchanges *x, const struct exchange
     return offered;
 }
 
+/* After a rapid commit, dhcpcd omits the address from its DECLINE. Returns what this node has
+ * committed for the same xid, else IP4_ANY: a late copy must not end the client's next lease. */
+static struct ip4 address_declined(const struct exchanges *x, const struct exchange4 *e)
+{
+    const struct client_record *record = client_table_find(x->rapid_commits, e->head.key);
+
+    return record != NULL && record->stamp == e->message.header.xid ? ip4_of((uint32_t)record->mark)
+                                                                    : IP4_ANY;
+}
+
 /* A record's `mark` is the address, and its `count` is 1 if only this node has heard of it. */
 void exchange4_note_unrecorded(struct exchanges *x, const struct exchange4 *e)
 {
@@ -278,9 +288,9 @@ static enum reason resolve(const struct exchanges *x, struct exchange4 *e)
         exchange4_key_of(x, q->client, &e->message.header.hardware, e->head.network->name);
     e->head.ingress = ingress_of(x, e);
     recall_unrecorded(x, e);
-    if (ip4_is_any(q->address) &&
-        (q->kind == REQUEST_SELECTING || q->kind == REQUEST_INIT_REBOOT)) {
-        q->address = address_meant(x, e);
+    if (ip4_is_any(q->address) && (q->kind == REQUEST_SELECTING || q->kind == REQUEST_INIT_REBOOT ||
+                                   q->kind == REQUEST_DECLINE)) {
+        q->address = q->kind == REQUEST_DECLINE ? address_declined(x, e) : address_meant(x, e);
         e->grant.address = q->address;
         return ip4_is_any(q->address) ? REASON_NO_ADDRESS : REASON_NONE;
     }

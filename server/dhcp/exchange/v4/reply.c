@@ -42,7 +42,7 @@ static void add_settings(
 }
 
 /* Counts a rapid commit. Returns how many the client has had in a row, which shows whether it
- * receives them. */
+ * receives them. The record's `mark` is the address, and its `stamp` the xid. */
 static unsigned count_rapid_commit(struct exchanges *x, const struct exchange4 *e)
 {
     struct client_record *record = client_table_touch(x->rapid_commits, e->head.key, e->head.now);
@@ -50,6 +50,8 @@ static unsigned count_rapid_commit(struct exchanges *x, const struct exchange4 *
     if (record == NULL) {
         return 1;
     }
+    record->mark = e->grant.address.value;
+    record->stamp = e->message.header.xid;
     record->count += !exchange4_was_acknowledged(x, e);
     return record->count;
 }

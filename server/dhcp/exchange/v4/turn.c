@@ -114,8 +114,10 @@ static void note_selected(struct exchanges *x, const struct exchange4 *e)
 /* Any message but a DISCOVER shows that the client has received its last rapid commit. */
 static void end_rapid_commits(struct exchanges *x, const struct exchange4 *e)
 {
-    if (e->request.kind != REQUEST_DISCOVER) {
-        client_table_remove(x->rapid_commits, e->head.key);
+    struct client_record *record = client_table_find(x->rapid_commits, e->head.key);
+
+    if (record != NULL && e->request.kind != REQUEST_DISCOVER) {
+        record->count = 0;
     }
 }
 
