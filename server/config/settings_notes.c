@@ -6,7 +6,6 @@
 
 #include "base/check.h"
 #include "base/err.h"
-#include "base/reader.h"
 #include "proto/dhcp/message_build.h"
 #include "proto/peer.h"
 #include "server/config/boot_notes.h"
@@ -29,8 +28,6 @@
  * - a pool that contains the address of a router or server, which will not be assigned
  * - a reservation by `client-id` in a network with `match-client-id: no`
  * - a class that refers to an unknown network
- * - `classless-static-routes` without a default route, because clients that accept this option
- *   ignore `routers`
  * - a suspicious value, of which `reservation add` and `block add` warn too
  *
  * These values are suspicious:
@@ -76,8 +73,6 @@ static void add_name(struct names *names, const char *name)
     }
 }
 
-enum { LEVELS = 3 }; /* subnet, network and global */
-
 struct checker {
     struct problem_list found;
     const struct network_map *map;
@@ -91,7 +86,6 @@ struct checker {
     const struct network *network;
     const struct subnet *subnet;
     size_t longest;
-    const struct option_value *routes[LEVELS]; /* the last reported, per level */
 };
 
 /* Returns the index of option @code in @options, or -1. */
@@ -100,59 +94,6 @@ static int index_in(struct option_list options, uint16_t code)
     const struct option_value *option = settings_option_in(options, code);
 
     return option == NULL ? -1 : (int)(option - options.at);
-}
-
-/* --- classless routes without a default route --- */
-
-/* Each route has a prefix length, the significant octets of the destination, and a gateway (RFC
- * 3442). */
-static bool has_default_route(struct bytes routes)
-{
-    struct reader r = reader_of(routes);
-
-    while (r.rest.n > 0) {
-        uint8_t width = reader_u8(&r);
-
-        if (width == 0) {
-            return true;
-        }
-        (void)reader_take(&r, (width + 7u) / 8 + 4);
-    }
-    return false;
-}
-
-/* Warns if clients of @subnet get classless routes without a default route. Routes that many
- * subnets inherit are reported once. */
-static void check_routes(
-    struct checker *l, const struct network *network, const struct subnet *subnet)
-{
-    const struct option_list lists[LEVELS] = { subnet->options,
-                                               network->options,
-                                               network_map_settings(l->map)->options };
-    const struct settings_problem here = l->found.here;
-    const struct reply_option *routes = chosen_find(&l->choice.chosen, OPTION_CLASSLESS_ROUTES);
-    unsigned level = 0;
-    int option = -1;
-
-    if (routes == NULL || has_default_route(routes->value) ||
-        chosen_find(&l->choice.chosen, OPTION_ROUTERS) == NULL) {
-        return;
-    }
-    while (level < LEVELS && option < 0) {
-        option = index_in(lists[level++], OPTION_CLASSLESS_ROUTES);
-    }
-    if (option < 0 || l->routes[level - 1] == &lists[level - 1].at[option]) {
-        return;
-    }
-    l->routes[level - 1] = &lists[level - 1].at[option];
-    l->found.here.option = option;
-    l->found.here.subnet = level > 1 ? -1 : here.subnet;
-    l->found.here.network = level > 2 ? -1 : here.network;
-    problem_add(
-        &l->found,
-        "a client that takes classless-static-routes ignores routers (RFC 3442) and has no default "
-        "route here: add \"0.0.0.0/0 ROUTER\" to the list");
-    l->found.here = here;
 }
 
 /* --- options that are too long for a reply --- */
@@ -300,7 +241,6 @@ static void check_subnet(struct checker *l, struct test_client *g, size_t excess
     size_t length = length_of(&l->choice);
     char whose[40 + IP4_TEXT_MAX];
 
-    check_routes(l, g->network, g->subnet);
     if (l->subnet == NULL || length > l->longest) {
         l->network = g->network;
         l->subnet = g->subnet;

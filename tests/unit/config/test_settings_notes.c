@@ -201,39 +201,6 @@ TEST(a_class_that_names_a_network_which_is_not_there_is_told)
         "you renamed it, do so in the class others too");
 }
 
-/* RFC 3442: a client that takes classless routes gets its default route only from them. */
-TEST(routes_that_take_away_the_default_route_are_told)
-{
-    static const char of_subnet[] = "networks:\n" SUBNET "    options:\n      routers: 10.0.0.1\n"
-                                    "      classless-static-routes: [\"10.9.0.0/16 10.0.0.2\"%s]\n";
-    static const char of_all[] =
-        "options: {classless-static-routes: \"10.9.0.0/16 10.0.0.2\"}\nnetworks:\n" SUBNET
-        "    options: {routers: 10.0.0.1}\n"
-        "  - {subnet: 10.0.1.0/24, options: {routers: 10.0.1.1}}\n"
-        "  - subnet: 10.0.2.0/24\n"
-        "- name: dmz\n"
-        "  options: {classless-static-routes: \"10.9.0.0/16 10.0.3.2\"}\n"
-        "  subnets:\n"
-        "  - {subnet: 10.0.3.0/24, options: {routers: 10.0.3.1}}\n"
-        "  - {subnet: 10.0.4.0/24, options: {routers: 10.0.4.1}}\n";
-    static const char without_routers[] =
-        "options: {classless-static-routes: \"10.9.0.0/16 10.0.0.2\"}\nnetworks:\n" SUBNET;
-    char text[TEXT_SIZE];
-
-    (void)snprintf(text, sizeof text, of_subnet, "");
-    assert_int_equal(look_at(text), 1);
-    assert_note(
-        0,
-        "f:7:32: a client that takes classless-static-routes ignores routers (RFC 3442) and has no "
-        "default route here: add \"0.0.0.0/0 ROUTER\" to the list");
-    (void)snprintf(text, sizeof text, of_subnet, ", \"0.0.0.0/0 10.0.0.1\"");
-    assert_int_equal(look_at(text), 0);
-    assert_int_equal(look_at(of_all), 2); /* once for each list, whatever subnets have it */
-    assert_int_equal(notes.list[0].at.line, 1);
-    assert_int_equal(notes.list[1].at.line, 10);
-    assert_int_equal(look_at(without_routers), 0);
-}
-
 TEST(a_boot_file_without_a_server_is_told)
 {
     static const struct {
@@ -452,7 +419,6 @@ int main(void)
         cmocka_unit_test(addresses_of_a_pool_that_the_settings_name_are_told),
         cmocka_unit_test(reservations_by_an_identifier_that_does_not_count_are_told),
         cmocka_unit_test(a_class_that_names_a_network_which_is_not_there_is_told),
-        cmocka_unit_test(routes_that_take_away_the_default_route_are_told),
         cmocka_unit_test(a_subnet_whose_new_clients_get_no_router_or_dns_server_is_told),
         cmocka_unit_test(a_gateway_outside_its_subnet_is_told),
         cmocka_unit_test(a_dns_server_on_loopback_is_told_in_every_scope),

@@ -327,6 +327,31 @@ TEST(rule_19_old_windows_gets_classless_routes_by_the_code_it_asks_for)
     assert_non_null(chosen(OPTION_CLASSLESS_ROUTES));
 }
 
+TEST(rule_18_classless_routes_get_a_default_route_through_the_first_router)
+{
+    static const uint8_t routes[] = { 9, 10, 0, 192, 168, 1, 2, 0, 192, 168, 1, 1 };
+    static const uint8_t routers[] = { 192, 168, 1, 1, 192, 168, 1, 3 };
+    static const uint8_t own_default[] = { 9, 10, 0, 192, 168, 1, 2, 0, 192, 168, 1, 4 };
+    static struct option_value options[] = {
+        { OPTION_ROUTERS,          false, { routers, sizeof routers }, false },
+        { OPTION_CLASSLESS_ROUTES, false, { routes, 7 },               false },
+    };
+
+    lan.subnets[0].options = (struct option_list){ 2, options };
+    client(TEXT("\xf9"), 0, TEXT(""));
+    choose_for(lan_address(1, 100), false);
+    assert_true(
+        bytes_equal(chosen(OPTION_CLASSLESS_ROUTES)->value, bytes_of(routes, sizeof routes)));
+    assert_true(bytes_equal(chosen(OPTION_MS_ROUTES)->value, bytes_of(routes, sizeof routes)));
+    lan.subnets[0].options = (struct option_list){ 1, &options[1] };
+    choose_for(lan_address(1, 100), false);
+    assert_int_equal(chosen(OPTION_CLASSLESS_ROUTES)->value.n, 7);
+    lan.subnets[0].options = (struct option_list){ 2, options };
+    options[1].value = bytes_of(own_default, sizeof own_default);
+    choose_for(lan_address(1, 100), false);
+    assert_true(bytes_equal(chosen(OPTION_CLASSLESS_ROUTES)->value, options[1].value));
+}
+
 TEST(rule_19_old_windows_gets_no_routes_where_none_are_set)
 {
     client(TEXT("\xf9"), 0, TEXT(""));
@@ -484,6 +509,10 @@ int main(void)
             the_mask_is_the_subnet_s_unless_an_inner_scope_says_another, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             rule_19_old_windows_gets_classless_routes_by_the_code_it_asks_for, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            rule_18_classless_routes_get_a_default_route_through_the_first_router,
+            set_up,
+            tear_down),
         cmocka_unit_test_setup_teardown(
             rule_19_old_windows_gets_no_routes_where_none_are_set, set_up, tear_down),
         cmocka_unit_test_setup_teardown(

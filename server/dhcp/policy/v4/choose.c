@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "base/reader.h"
+#include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/option.h"
 #include "storage/settings/names.h"
@@ -108,6 +110,42 @@ static void add_zone(struct choice *c, const struct choose_facts *f)
 
     if (names != NULL) {
         chosen_add(&c->chosen, OPTION_DOMAIN_NAME, false, names->zone);
+    }
+}
+
+/* Each route has a prefix length, the significant octets of the destination, and a gateway. */
+static bool has_default_route(struct bytes routes)
+{
+    struct reader r = reader_of(routes);
+
+    while (r.rest.n > 0) {
+        const uint8_t width = reader_u8(&r);
+
+        if (width == 0) {
+            return true;
+        }
+        (void)reader_take(&r, (width + 7u) / 8 + 4);
+    }
+    return false;
+}
+
+/* Completes classless static routes by a default route through the first router, because a client
+ * that gets them ignores `routers` (RFC 3442). */
+static void add_default_route(struct choice *c)
+{
+    const struct reply_option *routes = chosen_find(&c->chosen, OPTION_CLASSLESS_ROUTES);
+    const struct reply_option *routers = chosen_find(&c->chosen, OPTION_ROUTERS);
+    struct writer w = writer_of(c->routes, sizeof c->routes);
+
+    if (routes == NULL || routers == NULL || routers->value.n < 4 ||
+        has_default_route(routes->value)) {
+        return;
+    }
+    writer_bytes(&w, routes->value);
+    writer_u8(&w, 0);
+    writer_bytes(&w, bytes_slice(routers->value, 0, 4));
+    if (!w.overrun) {
+        chosen_replace(&c->chosen, OPTION_CLASSLESS_ROUTES, writer_done(&w));
     }
 }
 
@@ -242,6 +280,7 @@ void choose_options(const struct choose_facts *f, struct choice *ret_choice)
     add_scopes(c, f);
     add_broadcast_address(c, f);
     add_zone(c, f);
+    add_default_route(c);
     add_ms_routes(c, f);
     fill_boot_fields(c, f->request);
     add_network_boot(c, f->request);

@@ -2,6 +2,7 @@
 #define SERVER_POLICY_V4_CHOOSE_H
 
 #include "proto/dhcp/request.h"
+#include "proto/option/value.h"
 #include "server/dhcp/policy/scopes.h"
 #include "storage/settings/network.h"
 
@@ -27,6 +28,7 @@ struct choice {
     bool has_own_vendor_options; /* a reservation or a class of the client sets option 43 */
     struct boot_settings boot;
     uint8_t mask[4], broadcast[4];
+    uint8_t routes[OPTION_VALUE_MAX + 5]; /* with room for a default route */
 };
 
 /* Collects the options and boot fields from all scopes of the client, the most specific first. */
