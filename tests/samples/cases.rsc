@@ -883,11 +883,11 @@ add address=10.7.0.6 disabled=yes mac-address=02:00:00:00:00:02 rate-limit=5M/5M
 --- told
 13 left out: address-lists=guests of 10.7.0.5: the client leaves that list, unless the router gets a fixed entry for it; next step, when its DHCP server is off: /ip firewall address-list add list=guests address=10.7.0.5
 13 left out: rate-limit=5M/5M of 10.7.0.5: the client loses that limit, unless the router gets a queue for it; next step, when its DHCP server is off: /queue simple add name=lease-10.7.0.5 target=10.7.0.5/32 max-limit=5M/5M limit-at=5M/5M queue=default/default
+14 left out: a static lease that is disabled
 8 left out: lease-script=:log info $leaseActIP of a server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (MONITORING.md)
 8 left out: parent-queue=guests of a server: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 8 left out: brand-new=7 of a server
 11 left out: brand-new=8 of a network
-13 changed: a host that is known by its identifier, which does not count in its network (match-client-id: no): the class client-13 knows it; with its hw-address it can have a reservation
 --- made
 networks:
 - name: lan
@@ -901,10 +901,36 @@ networks:
       domain-name-servers: 10.7.0.1
     pools:
     - {range: 10.7.0.100-10.7.0.199}
-    - {range: 10.7.0.5, classes: [client-13]}
-classes:
-- name: client-13
-  match: {option: {dhcp-client-identifier: "0x01020304"}, hw-address-prefix: "02:00:00:00:00:01"}
+    reservations:
+    - {hw-address: "02:00:00:00:00:01", address: 10.7.0.5}
+=== a static lease keeps its client-id only if that tells it from another with the MAC address
+/ip pool
+add name=a ranges=10.7.0.100-10.7.0.199
+/ip dhcp-server
+add address-pool=a interface=b name=lan
+/ip dhcp-server network
+add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1
+/ip dhcp-server lease
+add address=10.7.0.5 client-id=ff:1:2:3 mac-address=02:00:00:00:00:01 server=lan
+add address=10.7.0.6 client-id=ff:1:2:4 mac-address=02:00:00:00:00:02 server=lan
+add address=10.7.0.7 client-id=1:2:0:0:0:0:2 mac-address=02:00:00:00:00:02 server=lan
+--- told
+--- made
+networks:
+- name: lan
+  authoritative: yes
+  lease-time: 30m
+  subnets:
+  - subnet: 10.7.0.0/24
+    options:
+      routers: 10.7.0.1
+      domain-name-servers: 10.7.0.1
+    pools:
+    - {range: 10.7.0.100-10.7.0.199}
+    reservations:
+    - {hw-address: "02:00:00:00:00:01", address: 10.7.0.5}
+    - {hw-address: "02:00:00:00:00:02", client-id: "ff:01:02:04", address: 10.7.0.6}
+    - {hw-address: "02:00:00:00:00:02", address: 10.7.0.7}
 === a DHCPv6 server joins the network on its interface, with pools, options and bindings
 # 2026-03-01 10:00:00 by RouterOS 7.20
 /ip pool

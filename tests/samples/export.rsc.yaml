@@ -20,7 +20,7 @@ networks:
     - {hw-address: "02:00:00:00:00:41", address: 192.168.100.12}
     - {hw-address: "02:00:00:00:00:0e", address: 192.168.100.13, comment: "Принтер"}
     - {hw-address: "02:00:00:00:00:16", address: 192.168.100.15, comment: "Дизайнер", classes: [lease-7h]}
-    - {hw-address: "02:00:00:00:00:14", client-id: "ff:29:47:57:93:00:01:00:01:2b:a3:d9:18:02:00:00:00:00:14", address: 192.168.100.16}
+    - {hw-address: "02:00:00:00:00:14", address: 192.168.100.16}
     - {hw-address: "02:00:00:00:00:02", address: 192.168.100.17, comment: "the \"boss\""}
     - {circuit-id: "0x41564330303032353038313730313138", address: 192.168.100.50}
 classes:

@@ -200,7 +200,7 @@ def test_static_leases_of_routeros_become_reservations_and_come_out_again(cluste
     assert out == "imported: 3 reservations, 0 there already, 0 refused\n"
     made = [
         ("192.168.77.40", "02:00:00:00:60:40", None, None, 'the "boss" \u0414 100$ c:\\x', None),
-        ("192.168.77.41", "02:00:00:00:60:41", "ff294757930001000" "12ba3d918", None, None, None),
+        ("192.168.77.41", "02:00:00:00:60:41", None, None, None, None),
         ("192.168.77.42", None, None, "AVC0", None, '{"option-150":"0xc0a84d07"}')]
     query = ("select address, hw_address, client_id, circuit_id, comment, options from reservations "
              "where origin = 'command' order by address_n")

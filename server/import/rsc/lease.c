@@ -29,26 +29,62 @@ static const char *agent_id(struct rsc_import *in, const struct rsc_command *c, 
     return plan_text(in->plan, "0x%s", bytes_format_hex(*value, 0, hex, sizeof hex));
 }
 
+/* Returns the MAC address of a lease in its usual form, or NULL. */
+static const char *mac_of(struct rsc_import *in, const struct rsc_command *c)
+{
+    const struct bytes *mac = rsc_value(c, "mac-address");
+
+    return mac == NULL ? NULL : rsc_hw_address(in->plan, *mac);
+}
+
+static const char *client_id_of(struct rsc_import *in, const struct rsc_command *c)
+{
+    const struct bytes *id = rsc_value(c, "client-id");
+
+    return id == NULL || id->n == 0 ? NULL : rsc_client_id(in->plan, *id);
+}
+
+/* Finds the MAC addresses whose leases differ in their client identifiers. */
+static void find_shared_macs(struct rsc_import *in)
+{
+    struct name_index seen = { .n = 0 };
+
+    for (struct rsc_record *l = in->leases; l != NULL; l = l->next) {
+        const char *mac = rsc_is_in_force(in, &l->command) ? mac_of(in, &l->command) : NULL;
+        const struct rsc_record *first = mac == NULL ? NULL : name_index_find(&seen, mac);
+
+        if (first != NULL) {
+            const char *one = client_id_of(in, &first->command);
+            const char *other = client_id_of(in, &l->command);
+
+            if (strcmp(one == NULL ? "" : one, other == NULL ? "" : other) != 0) {
+                name_index_put(&in->shared_macs, &in->plan->arena, mac, l);
+            }
+        } else if (mac != NULL) {
+            name_index_put(&seen, &in->plan->arena, mac, l);
+        }
+    }
+}
+
 /* Reads the identifiers of a static lease. Returns false if it has no valid one. */
 static bool take_identifiers(
     struct rsc_import *in, const struct rsc_command *c, struct plan_reservation *r)
 {
-    const struct bytes *mac = rsc_value(c, "mac-address");
-    const struct bytes *id = rsc_value(c, "client-id");
-
-    r->hw_address = mac == NULL ? NULL : rsc_hw_address(in->plan, *mac);
-    r->client_id = id == NULL || id->n == 0 ? NULL : rsc_client_id(in->plan, *id);
+    r->hw_address = mac_of(in, c);
+    r->client_id = client_id_of(in, c);
     r->circuit_id = agent_id(in, c, "agent-circuit-id");
     r->remote_id = agent_id(in, c, "agent-remote-id");
-    if (mac != NULL && r->hw_address == NULL) {
+    if (rsc_value(c, "mac-address") != NULL && r->hw_address == NULL) {
         return false;
     }
     if (r->hw_address != NULL && strcmp(r->hw_address, "00:00:00:00:00:00") == 0) {
         r->hw_address = NULL;
     }
+    /* Make Static stores the client identifier, which a new installation may change. */
     if (r->client_id != NULL && r->hw_address != NULL &&
-        rsc_is_plain_client_id(r->client_id, r->hw_address)) {
-        r->client_id = NULL; /* else it would not match if the client changes its identifier */
+        (name_index_find(&in->shared_macs, r->hw_address) == NULL ||
+         rsc_is_plain_client_id(r->client_id, r->hw_address))) {
+        r->client_id = NULL;
     }
     return r->hw_address != NULL || r->client_id != NULL || r->circuit_id != NULL ||
            r->remote_id != NULL;
@@ -159,8 +195,7 @@ static void note_block(
  * instead. */
 static void block(struct rsc_import *in, const struct rsc_command *c)
 {
-    const struct bytes *mac = rsc_value(c, "mac-address");
-    const char *hw = mac == NULL ? NULL : rsc_hw_address(in->plan, *mac);
+    const char *hw = mac_of(in, c);
     const char *server = rsc_text(in, c, "server");
     const struct plan_network *network = server == NULL ? NULL : rsc_network_of(in, server);
     struct plan_node *both[2] = { NULL, NULL };
@@ -410,6 +445,7 @@ static void take_lease(struct rsc_import *in, const struct rsc_command *c)
 void rsc_take_leases(struct rsc_import *in)
 {
     find_shared_ports(in);
+    find_shared_macs(in);
     for (const struct rsc_record *l = in->leases; l != NULL; l = l->next) {
         take_lease(in, &l->command);
     }

@@ -61,6 +61,7 @@ struct rsc_import {
     struct name_index addressed, disabled_addresses;               /* by interface */
     struct prefix_index links;              /* subnets, to the records of their servers */
     struct name_index shared_ports;         /* relay agent ids that several leases have */
+    struct name_index shared_macs;          /* MAC addresses with several client identifiers */
     struct name_index networks6;            /* networks of the IPv6 plan, by server name */
     struct name_index servers_by_name;      /* to records */
     struct name_index servers_by_interface; /* those that run, and serve no relay */
