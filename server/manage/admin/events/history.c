@@ -10,8 +10,8 @@
 #include "server/manage/admin/leases/dns_names.h"
 #include "server/manage/admin/leases/lent_overlay.h"
 #include "server/manage/admin/machines/machines.h"
+#include "server/manage/admin/reservations/unmet.h"
 #include "server/manage/admin/status/refused.h"
-#include "server/manage/admin/status/waits.h"
 #include "server/services/json/member.h"
 
 /* GET /v1/history: which client had which address and when, and the matching clients that were
@@ -155,7 +155,7 @@ static bool is_wanted_wait(const struct history_wanted *w, const json_t *wait)
 static json_t *find_waits(
     const struct http_request *request, struct http_answer *answer, const struct history_wanted *w)
 {
-    json_t *waits = w->is_past ? json_array() : waits_fetch(request, answer);
+    json_t *waits = w->is_past ? json_array() : unmet_fetch(request, answer);
 
     for (size_t i = json_array_size(waits); i > 0; i--) {
         if (!is_wanted_wait(w, json_array_get(waits, i - 1))) {

@@ -9,8 +9,8 @@
 #include "server/manage/admin/leases/selector.h"
 #include "server/manage/admin/machines/machines.h"
 #include "server/manage/admin/networks/address_map.h"
+#include "server/manage/admin/reservations/unmet.h"
 #include "server/manage/admin/status/status.h"
-#include "server/manage/admin/status/waits.h"
 #include "server/services/json/member.h"
 
 /* The handlers of /v1/machines, /v1/waiting and /v1/search. */
@@ -169,7 +169,7 @@ void api_list_waiting(const struct http_request *request, struct http_answer *an
 static bool add_waits(
     const struct http_request *request, struct http_answer *answer, json_t *machine)
 {
-    json_t *waits = waits_fetch(request, answer);
+    json_t *waits = unmet_fetch(request, answer);
 
     for (size_t i = json_array_size(waits); i > 0; i--) {
         if (!waits_is_of(json_array_get(waits, i - 1), machine)) {

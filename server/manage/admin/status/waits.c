@@ -113,7 +113,7 @@ static unsigned list_entries(
     return merge(*ret_list, n);
 }
 
-static const char *address_text(struct arena *arena, struct ip_prefix at)
+const char *waits_address_text(struct arena *arena, struct ip_prefix at)
 {
     char text[IP_TEXT_MAX];
 
@@ -162,7 +162,7 @@ static struct status_wait describe(
             status_print(arena, "%s", bytes_format_hex(f->client_key, '\0', key, sizeof key)),
         .hostname = status_text(arena, e->wait.reservation->hostname),
         .network = status_text(arena, e->wait.network->name),
-        .address = address_text(arena, e->wait.at),
+        .address = waits_address_text(arena, e->wait.at),
         .cause = causes[e->wait.cause].name,
         .holder = holder[0] == '\0' ? NULL : status_print(arena, "%s", holder),
         .text = why(sources, arena, &e->wait, holder),
@@ -184,28 +184,17 @@ void waits_collect(const struct admin_sources *sources, struct arena *arena, str
     }
 }
 
-static bool read_all(struct call *call, const struct admin_sources *sources)
+json_t *waits_list(const struct admin_sources *sources, struct arena *arena)
 {
     struct entry *list = NULL;
-    const unsigned n = list_entries(sources, &call->arena, &list);
+    const unsigned n = list_entries(sources, arena, &list);
+    json_t *all = json_array();
 
-    call->json = json_array();
     for (unsigned i = 0; i < n; i++) {
-        const struct status_wait w = describe(sources, &call->arena, &list[i]);
+        const struct status_wait w = describe(sources, arena, &list[i]);
 
-        (void)json_array_append_new(call->json, status_json(&status_wait_shape, &w));
+        (void)json_array_append_new(all, status_json(&status_wait_shape, &w));
     }
-    return false;
-}
-
-json_t *waits_fetch(const struct http_request *request, struct http_answer *answer)
-{
-    static const struct call_task task = { read_all, NULL };
-    static const char nothing = 0;
-    struct call *call = handler_read(request, &task, &nothing, sizeof nothing, answer);
-    json_t *all = call == NULL ? NULL : json_incref(call->json);
-
-    (void)call_free(call);
     return all;
 }
 
