@@ -165,14 +165,11 @@ static bool take_reserved(struct search *s)
 {
     const struct ia_scope *ia = &s->r->ia;
     const struct reservation *r = rules6_reservation_of(s->g->map, ia->network, ia->client);
-    struct ip6 address;
+    struct prefix6 reserved[RESERVATION6_LIST_MAX];
+    const unsigned n = r == NULL ? 0 : reservation6_list_in(ia->subnet, r, reserved);
 
-    if (r != NULL && ia->subnet != NULL) {
-        return reservation_address6(r, ia->subnet, &address) &&
-               take(s, prefix6_of(address, IP6_BITS), CHOICE6_RESERVATION);
-    }
-    for (unsigned i = 0; r != NULL && i < r->n_prefixes; i++) {
-        if (take(s, r->prefixes[i], CHOICE6_RESERVATION)) {
+    for (unsigned i = 0; i < n; i++) {
+        if (take(s, reserved[i], CHOICE6_RESERVATION)) {
             return true;
         }
     }

@@ -134,6 +134,13 @@ unsigned reservation6_list(
     const struct reservation *r,
     struct prefix6 ret_list[RESERVATION6_LIST_MAX]);
 
+/* Lists the addresses of @r in @s, beginning with that of reservation_address6(); or, if @s is
+ * NULL, its prefixes. Returns their number. */
+unsigned reservation6_list_in(
+    const struct subnet6 *s,
+    const struct reservation *r,
+    struct prefix6 ret_list[RESERVATION6_LIST_MAX]);
+
 /* True when exactly @p is one of the prefixes of @r. */
 bool reservation_has_prefix(const struct reservation *r, struct prefix6 p);
 

@@ -295,6 +295,29 @@ unsigned reservation6_list(
     return count;
 }
 
+unsigned reservation6_list_in(
+    const struct subnet6 *s,
+    const struct reservation *r,
+    struct prefix6 ret_list[RESERVATION6_LIST_MAX])
+{
+    struct ip6 first, a;
+    unsigned count = 0;
+
+    for (unsigned i = 0; s == NULL && i < r->n_prefixes; i++) {
+        ret_list[count++] = r->prefixes[i];
+    }
+    if (s == NULL || !reservation_address6(r, s, &first)) {
+        return count;
+    }
+    ret_list[count++] = prefix6_of(first, IP6_BITS);
+    for (unsigned i = 0; i < r->n_addresses6; i++) {
+        if (subnet6_address_of(s, r->addresses6[i].address, &a) && !ip6_equal(a, first)) {
+            ret_list[count++] = prefix6_of(a, IP6_BITS);
+        }
+    }
+    return count;
+}
+
 bool reservation_has_prefix(const struct reservation *r, struct prefix6 p)
 {
     for (unsigned i = 0; i < r->n_prefixes; i++) {

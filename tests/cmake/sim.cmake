@@ -53,6 +53,7 @@ sim_test(witness 4 --witness)
 sim_test(witness_office 1 --witness --office --ipv6)
 sim_test(witness_successor 2 --witness --successor)
 sim_test(paths 2 --paths)
+sim_test(lost 2 --lost --cuts --ipv6)
 sim_test(paths_office 2 SANITIZED --paths --office --witness)
 
 sim_test(ipv6 3 --ipv6)

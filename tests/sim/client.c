@@ -178,6 +178,38 @@ static void next_stage(struct client *c)
     set_key(c, c->stage != 1, starts[c->stage]);
 }
 
+/* Returns whether the client asks for @address for the first time. */
+static bool note_requested(struct client *c, struct ip4 address)
+{
+    const uint64_t before = c->requested;
+
+    c->requested |= UINT64_C(1) << address.value % 64;
+    return c->requested != before;
+}
+
+/* Rebinds an address of the pool. A node without quorum believes a client that renews a lease which
+ * was once its own, so it must be one that the log cannot have bound to this client. */
+static bool renews_lost_lease(struct client *c)
+{
+    struct world *w = c->world;
+
+    if (c->wants_rapid_commit || c->has_twin || !lan_draws_lost_lease(w)) {
+        return false;
+    }
+
+    const struct ip4 lost =
+        ip4_of(w->pool_first + (uint32_t)random_below(&w->random, w->pool_size));
+
+    if (!note_requested(c, lost)) {
+        return false;
+    }
+    c->state = REBINDING;
+    c->address = lost;
+    send_message(
+        c, &(struct outgoing){ .type = MESSAGE_REQUEST, .ciaddr = lost, .to = IP4_BROADCAST });
+    return true;
+}
+
 static void begin(struct client *c)
 {
     if (c->has_stages) {
@@ -190,7 +222,11 @@ static void begin(struct client *c)
     c->began = c->world->queue.now;
     c->xid = (uint32_t)random_below(&c->world->random, UINT32_MAX);
     c->tries = 0;
-    discover(c);
+    if (renews_lost_lease(c)) {
+        set_timer(c, retry_delay(c), begin);
+    } else {
+        discover(c);
+    }
 }
 
 static void discover(struct client *c)
@@ -376,6 +412,7 @@ static void on_ack(struct client *c, const struct message *m)
     n->bound += c->state == REQUESTING ? 1 : 0;
     n->rapid += c->state == SELECTING ? 1 : 0;
     n->renewed += c->state == RENEWING || c->state == REBINDING ? 1 : 0;
+    n->adopted += c->state == REBINDING && !c->has_belief;
     if (c->has_belief && !ip4_equal(c->address, m->header.yiaddr)) {
         world_fail(c->world, "client %u asked for one address and was given another", c->number);
     }
@@ -396,6 +433,7 @@ static void on_ack(struct client *c, const struct message *m)
 
 void client_select(struct client *c, struct ip4 address, struct ip4 server_id)
 {
+    (void)note_requested(c, address);
     c->address = address;
     c->server_id = server_id;
     c->state = REQUESTING;

@@ -44,6 +44,7 @@ struct client {
     int64_t until, t1, t2; /* of the lease that it believes in */
     struct ip4 kept;       /* must get this back after a change of MAC address */
     int64_t kept_until;
+    uint64_t requested; /* a bit for each address that it has asked for, modulo 64 */
 };
 
 /* Initialises the client, and schedules its first DISCOVER. */

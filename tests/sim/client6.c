@@ -1,6 +1,7 @@
 #include "sim/client6.h"
 
 #include "base/check.h"
+#include "base/hash.h"
 #include "proto/level.h"
 #include "sim/check6.h"
 #include "sim/ipv6.h"
@@ -153,6 +154,11 @@ static void add_ia(const struct sim_client6 *c, const struct client6_ia *ia, str
     }
 }
 
+static uint64_t bit_of(struct prefix6 p)
+{
+    return UINT64_C(1) << hash64(ip6_bytes(&p.address), 0) % 64;
+}
+
 static void transmit(struct sim_client6 *c)
 {
     const struct duid duid = client6_duid(c->number, c->stage);
@@ -173,6 +179,9 @@ static void transmit(struct sim_client6 *c)
     }
     for (unsigned i = 0; i < c->n_ias; i++) {
         add_ia(c, &c->ias[i], &p);
+        for (unsigned k = 0; k < c->ias[i].n; k++) {
+            c->requested |= bit_of(c->ias[i].leases[k].prefix);
+        }
     }
     c->tries++;
     week_note_message6(c);
@@ -192,6 +201,25 @@ static void begin(struct sim_client6 *c, enum message6_type type)
 }
 
 /* ---- the state machine */
+
+/* As in IPv4, lists a lease that was never this client's: one that another has or has given up. */
+static bool lists_lost_lease(struct sim_client6 *c)
+{
+    if (c->wants_rapid_commit || !lan_draws_lost_lease(c->world)) {
+        return false;
+    }
+
+    const struct client6_ia *other =
+        lan6_client((unsigned)between(c, 1, c->world->n_clients6))->ias;
+
+    if (other->n == 0 || other->kind != c->ias[0].kind ||
+        (c->requested & bit_of(other->leases[0].prefix)) != 0) {
+        return false;
+    }
+    (void)prune(c);
+    keep(&c->ias[0], (struct belief6){ .prefix = other->leases[0].prefix });
+    return true;
+}
 
 /* Starts over with a SOLICIT, which may list the former leases as hints. Client IPV6_BY_HARDWARE
  * enters its next boot stage, and so changes its DUID. */
@@ -215,7 +243,7 @@ static void solicit(struct sim_client6 *c)
         c->stage = dares(c, 300) ? (c->stage + 1) % 3 : c->stage;
     }
     c->waiting_since = c->waiting_since == 0 ? now_of(c) : c->waiting_since;
-    begin(c, MESSAGE6_SOLICIT);
+    begin(c, lists_lost_lease(c) ? MESSAGE6_REBIND : MESSAGE6_SOLICIT);
 }
 
 static void renew(struct sim_client6 *c)

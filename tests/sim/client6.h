@@ -52,6 +52,7 @@ struct sim_client6 {
     int64_t t2;            /* when it starts to rebind */
     int64_t waiting_since; /* for a lease; 0: it has one, or wants none */
     uint64_t timer;        /* number of the current timer; older ones are ignored */
+    uint64_t requested;    /* a bit for the hash of each lease that it has listed */
 };
 
 /* Initialises the client, and schedules its first SOLICIT. */

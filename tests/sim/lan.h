@@ -16,7 +16,7 @@
  */
 struct lan_counts {
     uint64_t acks, naks, offers, bound, rapid, renewed, released, declined, rebooted, expired,
-        squatted;
+        squatted, adopted;
 };
 
 struct client;
@@ -124,5 +124,11 @@ struct belief {
 };
 
 bool lan_next_belief(const struct lan *l, unsigned *cursor, struct belief *ret_belief);
+
+/* For --lost: now and then, a client that starts over first rebinds an address that the cluster has
+ * never given it, as one of a former server does. It uses the address only after the ACK, because
+ * no rule protects it until then. */
+void lan_lose_leases(void);
+bool lan_draws_lost_lease(struct world *w);
 
 #endif

@@ -254,12 +254,11 @@ def test_rule_133_and_140_a_renewal_extends_every_lease_in_it(site, kind):
     assert wait_for(lambda: client.ask(kind, *client.held()) and site.sql(query) > before)
 
 
-def test_rule_135_an_ia_without_a_record_has_no_binding_and_can_request_its_address(site):
+def test_rule_135_an_ia_without_a_record_keeps_what_is_free(site):
     client = site.client()
     ias = ia_na(1, "2001:db8:77::135"), ia_pd(1, "2001:db8:8013:500::/56")
     reply = client.ask(RENEW, *ias)
-    assert [(ia.status, ia.given) for ia in reply.ias] == [(NO_BINDING, [])] * 2 and not bound_rows(site, client)
-    reply = client.ask(REQUEST, *ias)
+    assert len(bound_rows(site, client)) == 2
     assert (reply.addresses, reply.prefixes) == (["2001:db8:77::135"], ["2001:db8:8013:500::/56"])
 
 
@@ -302,10 +301,10 @@ def test_rule_137_a_client_that_has_moved_loses_the_address_of_its_old_link(site
 def test_rule_141_a_rebind_without_a_record_is_refused_only_by_who_is_sure(site):
     reply = site.client().ask(REBIND, ia_na(1, ELSEWHERE))
     assert reply.na.withdrawn == [ELSEWHERE] and reply.na.leases[0].preferred == 0
-    reply = site.client(link=TWIN).ask(REBIND, ia_na(1, "2001:db8:2::141"))
+    reply = site.client(link=TWIN).ask(REBIND, ia_na(1, "2001:db8:2::"))  # no pool has the Subnet-Router anycast address
     assert reply.na.status == NO_BINDING and not reply.addresses
     client = site.client()
-    assert site.is_dropped(client, client.build(REBIND, ia_na(1, "2001:db8:77::141")))
+    assert site.is_dropped(client, client.build(REBIND, ia_na(1, "2001:db8:77::")))
 
 
 # -- RELEASE, DECLINE, INFORMATION-REQUEST

@@ -279,6 +279,21 @@ void classify_add_given(
     }
 }
 
+bool classify_tests_relay(const struct settings *settings)
+{
+    for (unsigned i = 0; i < settings->n_classes; i++) {
+        for (unsigned k = 0; k < settings->classes[i].n_terms; k++) {
+            const struct class_term *term = &settings->classes[i].terms[k];
+
+            if (term->kind == TERM_RELAY || term->kind == TERM_AGENT_INFO ||
+                (term->kind == TERM_OPTION && term->number == OPTION_AGENT_INFO)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool classify_is_blocked(const struct settings *settings, const struct class_set *classes)
 {
     for (unsigned i = class_set_next(classes, 0); i < CLASSES_MAX;

@@ -48,6 +48,9 @@ bool classify_text_matches(const struct class_term *term, struct bytes value);
 void classify_add_given(
     const struct settings *settings, const struct reservation *reservation, struct class_set *set);
 
+/* Returns whether any class depends on a DHCPv4 relay: on its address, or on option 82. */
+bool classify_tests_relay(const struct settings *settings);
+
 /* Returns whether one of @classes is blocked. */
 bool classify_is_blocked(const struct settings *settings, const struct class_set *classes);
 

@@ -200,8 +200,8 @@ TEST(the_doubt_lasts_for_the_longest_hold_of_ipv6)
     assert_int_equal(site6_send(&node, MSG6(REQUEST, 5, .na = "")), 0);
     (void)finish(); /* the doubt ends with the time of an entry */
     assert_int_equal(site6_send(&node, MSG6(SOLICIT, 3, .na = "")), 1);
-    assert_int_equal(site6_exchange(&node, MSG6(RENEW, 4, .na = LOST)), 1);
-    assert_int_equal(site6_last_reply(&node).na.status, STATUS6_NO_BINDING);
+    assert_int_equal(site6_exchange(&node, MSG6(RENEW, 5, .na = LOST)), 1);
+    assert_false(site6_is_bound(&node, LOST)); /* the lease that the log has goes first again */
 }
 
 int main(void)

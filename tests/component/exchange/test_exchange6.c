@@ -1,3 +1,5 @@
+#include <stdio.h>
+
 #include "storage/store6.h"
 #include "support/exchange_case.h"
 #include "support/site6.h"
@@ -236,15 +238,48 @@ TEST(rule_131_a_confirm_with_more_ias_than_are_read_gets_no_success)
     assert_int_equal(site6_count(&node, REASON_TOO_LONG), 1);
 }
 
-TEST(rule_135_and_136_a_renew_gets_no_binding_for_what_it_names_and_a_lease_for_what_it_lacks)
+TEST(rule_135_and_136_a_renew_adopts_what_is_free_and_gets_a_lease_for_what_it_lacks)
 {
     site6_apply(&node, SITE6_LAN(""));
     assert_int_equal(site6_exchange(&node, MSG6(RENEW, 1, .na = "fd00:1::77", .pd = "")), 1);
-    assert_int_equal(site6_last_reply(&node).na.status, STATUS6_NO_BINDING);
-    assert_int_equal(site6_last_reply(&node).na.n, 0);
+    assert_true(site6_is_bound(&node, "fd00:1::77"));
     assert_true(site6_is_bound(&node, site6_last_reply(&node).prefix));
-    (void)site6_exchange(&node, MSG6(REQUEST, 1, .na = "fd00:1::77"));
+    assert_int_equal(site6_exchange(&node, MSG6(RENEW, 2, .na = "fd00:1::77", .pd = "")), 1);
+    assert_int_equal(site6_last_reply(&node).na.status, STATUS6_NO_BINDING);
+    (void)site6_exchange(&node, MSG6(RENEW, 1, .na = "fd00:1::78")); /* it has a lease */
     assert_string_equal(site6_last_reply(&node).address, "fd00:1::77");
+    assert_int_equal(
+        site6_lease((struct parsed_ia6[]){ site6_last_reply(&node).na }, "fd00:1::78").valid.value,
+        0);
+}
+
+#define RESERVED_FOR_7(addresses)                                                          \
+    "networks:\n- name: lan\n  ipv6: {subnets: [{subnet: 'fd00:1::/64'}], reservations: [" \
+    "{hw-address: '02:00:00:00:00:07', address6: " addresses "}]}\n"
+
+TEST(rule_124_the_address_of_a_node_goes_to_no_client_although_it_is_reserved)
+{
+    site6_apply(&node, RESERVED_FOR_7("'::1'"));
+    node.own6 = ip6_from("fd00:1::1");
+    assert_int_equal(site6_exchange(&node, MSG6(REQUEST, 7, .na = "")), 1);
+    assert_true(site6_is_bound(&node, site6_last_reply(&node).address));
+    assert_false(site6_is_bound(&node, "fd00:1::1"));
+}
+
+TEST(rule_124_a_second_reserved_address_in_a_subnet_goes_to_a_second_ia)
+{
+    const struct arrival arrival = site6_arrival(&node, 7);
+    static struct packet6 p;
+
+    site6_apply(&node, RESERVED_FOR_7("['::4', '::5']"));
+    packet6_begin(&p, MESSAGE6_REQUEST, 1);
+    packet6_add(&p, OPTION6_CLIENT_ID, bytes_of("\0\4one-client", 12));
+    packet6_add(&p, OPTION6_SERVER_ID, bytes_of(SITE6_SERVER, sizeof SITE6_SERVER - 1));
+    packet6_add_ia(&p, IA_ADDRESSES, 1, NULL, 0);
+    packet6_add_ia(&p, IA_ADDRESSES, 2, NULL, 0);
+    exchanges_receive6(node.exchanges, &arrival, packet6_bytes(&p));
+    one_node_commit(&node);
+    assert_true(site6_is_bound(&node, "fd00:1::4") && site6_is_bound(&node, "fd00:1::5"));
 }
 
 TEST(rule_135_a_reservation_is_as_good_as_a_record_for_its_own_client)
@@ -344,17 +379,38 @@ TEST(rule_139_keep_extends_the_old_address)
     assert_int_equal(site6_lease(&h.na, "fd00:1::77").valid.value, 1000);
 }
 
+#define SMALL_POOL(more)                     \
+    "networks:\n- name: lan\n  ipv6: {" more \
+    ", subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::10-fd00:1::1f'}]}]}\n"
+
 TEST(rule_141_a_rebind_without_a_record_is_told_only_what_is_certain)
 {
-    site6_apply(&node, SITE6_LAN(", authoritative: no"));
+    site6_apply(&node, SMALL_POOL("authoritative: no"));
     assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .na = "fd00:1::77", .pd = "")), 0);
     assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .na = "fd00:2::77")), 1);
     assert_true(
         site6_last_reply(&node).na.n == 1 && site6_last_reply(&node).na.leases[0].valid.value == 0);
-    site6_apply(&node, SITE6_LAN(", authoritative: yes"));
+    site6_apply(&node, SMALL_POOL("authoritative: yes"));
     assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .na = "fd00:1::77")), 1);
     assert_int_equal(site6_last_reply(&node).na.status, STATUS6_NO_BINDING);
     assert_int_equal(n_rows(), 0);
+}
+
+TEST(rule_141_a_rebind_adopts_a_free_lease_at_the_rate_of_new_clients)
+{
+    site6_apply(&node, SITE6_LAN(", limits: {new-clients: 1}"));
+    assert_int_equal(
+        site6_exchange(&node, MSG6(REBIND, 1, .na = "fd00:1::77", .pd = "fd00:8000:0:700::/56")),
+        1);
+    assert_true(
+        site6_is_bound(&node, "fd00:1::77") && site6_is_bound(&node, "fd00:8000:0:700::/56"));
+    for (unsigned client = 2; client < 50; client++) {
+        char address[IP6_TEXT_MAX];
+
+        (void)snprintf(address, sizeof address, "fd00:1::1:%u", client);
+        (void)site6_exchange(&node, MSG6(REBIND, client, .na = address));
+    }
+    assert_true(site6_count(&node, REASON_LIMITED) > 0);
 }
 
 TEST(rule_142_a_release_is_answered_when_the_log_has_it)
@@ -585,8 +641,9 @@ int main(void)
         CASE(rule_128_and_131_addresses_of_another_link_are_not_on_link),
         CASE(rule_131_a_confirm_with_more_ias_than_are_read_gets_no_success),
         CASE(rule_132_nothing_is_confirmed_without_addresses_or_subnets),
-        CASE(
-            rule_135_and_136_a_renew_gets_no_binding_for_what_it_names_and_a_lease_for_what_it_lacks),
+        CASE(rule_135_and_136_a_renew_adopts_what_is_free_and_gets_a_lease_for_what_it_lacks),
+        CASE(rule_124_the_address_of_a_node_goes_to_no_client_although_it_is_reserved),
+        CASE(rule_124_a_second_reserved_address_in_a_subnet_goes_to_a_second_ia),
         CASE(rule_135_a_reservation_is_as_good_as_a_record_for_its_own_client),
         CASE(rule_137_what_is_wrong_for_the_link_comes_back_with_0),
         CASE(rule_138_a_prefix_of_another_length_comes_beside_the_one_that_runs_out),
@@ -594,6 +651,7 @@ int main(void)
         CASE(rule_139_shrink_lets_the_old_address_run_out),
         CASE(rule_137_what_runs_out_without_a_successor_is_renewed_at_its_end),
         CASE(rule_139_keep_extends_the_old_address),
+        CASE(rule_141_a_rebind_adopts_a_free_lease_at_the_rate_of_new_clients),
         CASE(rule_141_a_rebind_without_a_record_is_told_only_what_is_certain),
         CASE(rule_142_a_release_is_answered_when_the_log_has_it),
         CASE(rule_143_only_the_mac_of_a_lease_declines_and_only_its_addresses),

@@ -101,12 +101,14 @@ TEST(rule_138_a_hint_counts_with_on_move_keep)
     GETS(P56, RENEW, 1, .pd = P60 " " P56);
 }
 
+#define UNPOOLED "fd00:60::/64" /* in a pool of another length, so that no renewal adopts it */
+
 TEST(rule_138_a_router_without_a_record_gets_the_hinted_length)
 {
     site6_apply(&node, SITE(POOLS, ""));
-    GETS("", RENEW, 1, .pd = P60 " ::/60");
+    GETS("", RENEW, 1, .pd = UNPOOLED " ::/64");
     assert_int_equal(site6_last_reply(&node).pd.status, STATUS6_NO_BINDING);
-    assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .pd = P60 " ::/56")), 0);
+    assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .pd = UNPOOLED " ::/56")), 0);
     GETS(P56, RENEW, 1, .pd = P60 " ::/56");
     assert_false(site6_is_bound(&node, P60));
     GETS("", RELEASE, 1, .pd = P56);
@@ -120,8 +122,8 @@ TEST(rule_126_the_copy_of_a_known_router_is_unknown_with_match_duid_no)
     site6_apply(&node, SITE(POOLS, ", match-duid: no"));
     GETS(P48, REQUEST, 1, .pd = "::/48");
     assert_int_equal(
-        site6_exchange(&node, MSG6(REBIND, 1, .mac = 2, .iaid = 2, .pd = P60 " ::/56")), 0);
-    assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .iaid = 2, .pd = P60 " ::/56")), 1);
+        site6_exchange(&node, MSG6(REBIND, 1, .mac = 2, .iaid = 2, .pd = UNPOOLED " ::/56")), 0);
+    assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .iaid = 2, .pd = UNPOOLED " ::/56")), 1);
     assert_true(site6_is_bound(&node, P56));
 }
 

@@ -170,7 +170,7 @@ TEST(rule_109_a_message_in_fragments_waits_for_the_log_too)
 TEST(only_a_node_whose_rows_a_majority_confirms_says_no)
 {
     const struct client_message6 messages[] = {
-        MSG6(RENEW, 1, .na = "fd00:1::77"),
+        MSG6(RENEW, 1, .na = "fd00:2::77"),
         MSG6(REBIND, 1, .na = "fd00:2::77"),
         MSG6(REQUEST, 1, .na = "fd00:2::77", .pd = ""),
         MSG6(CONFIRM, 1, .na = "fd00:2::77"),

@@ -117,7 +117,7 @@ TEST(a_repetition_that_was_left_to_a_peer_is_as_old_as_the_first_message)
 TEST(what_a_peer_has_answered_is_not_answered_again)
 {
     serve_behind_a_peer();
-    (void)site6_send(&node, MSG6(RENEW, 2, .na = "fd00:1::78")); /* NoBinding leaves no entry */
+    (void)site6_send(&node, MSG6(RENEW, 2, .na = "fd00:2::78")); /* NoBinding leaves no entry */
     (void)site6_send(&node, MSG6(REQUEST, 1, .na = "", .link = "fd00:1::1"));
     assert_int_equal(site6_exchange(&node, MSG6(REQUEST, 1, .na = "", .waited_ms = 5000)), 1);
     (void)site6_wait(&node, 3000);

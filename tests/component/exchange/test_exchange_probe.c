@@ -627,26 +627,31 @@ static void be_authoritative(void)
     assert_int_equal(one_node_apply_settings(&node), 0);
 }
 
+/* Has @client renew @address while this node has no quorum, and so cannot adopt it. */
+static void renew_in_vain(uint8_t client, struct ip4 address)
+{
+    node.view.has_majority = false;
+    assert_int_equal(client_send(&node, client_renewing(client, address)) + node.n_queued, 0);
+    node.view.has_majority = true;
+}
+
 TEST(rule_50_a_client_without_a_lease_is_offered_its_address_after_the_nak)
 {
-    be_authoritative();
-    for (uint8_t client = 1; client <= 3; client++) {
-        const struct ip4 address = lan_address(1, (uint8_t)(106 + client));
-        struct client_message msg = client_renewing(client, client == 3 ? IP4_ANY : address);
+    const struct client_message reboot = { .type = MESSAGE_REQUEST,
+                                           .client = 1,
+                                           .wanted = lan_address(1, 107) };
 
-        msg.is_unicast = client == 1;
-        msg.wanted = client == 3 ? address : IP4_ANY;
-        assert_int_equal(client_send(&node, msg), 1);
-        client_assert_reply(&node, MESSAGE_NAK, IP4_ANY);
-        assert_int_equal(offer_after_probe(client, NULL).value, address.value);
-    }
+    be_authoritative();
+    assert_int_equal(client_send(&node, reboot), 1);
+    client_assert_reply(&node, MESSAGE_NAK, IP4_ANY);
+    assert_int_equal(offer_after_probe(1, NULL).value, reboot.wanted.value);
 }
 
 TEST(rule_50_the_former_address_of_a_client_is_not_offered_if_another_host_has_it)
 {
     const struct ip4 address = lan_address(1, 108);
 
-    (void)client_send(&node, client_renewing(1, address));
+    renew_in_vain(1, address);
     assert_int_equal(discover(1), 0);
     assert_int_equal(node.probes[0]->address.value, address.value);
     one_node_probed(&node, &squatter);
@@ -661,7 +666,7 @@ TEST(rule_50_a_standby_node_offers_the_former_address_if_only_it_has_heard_of_it
     node.lan.thresholds[0].ms = 10000;
     node.view.nodes[1].is_serving = true;
     be_authoritative();
-    (void)client_send(&node, client_renewing(1, lan_address(1, 108)));
+    renew_in_vain(1, lan_address(1, 108));
     assert_int_equal(offer_after_probe(1, NULL).value, lan_address(1, 108).value);
     rebinding.is_unicast = false;
     assert_int_equal(client_send(&node, rebinding) + discover(2) + node.n_probes, 0);

@@ -89,6 +89,19 @@ TEST(a_spare_address_returns_to_its_last_client)
     assert_all_return(0);
 }
 
+TEST(rule_50_the_lender_recalls_a_spare_address_that_a_client_renews)
+{
+    struct spare_walk w = { .network = lan(), .node = 1 };
+
+    assert_true(store_next_spare(node.store, &w));
+
+    const struct ip4 address = ip_as4(w.at.network);
+
+    assert_int_equal(client_send(&node, client_renewing(9, address)), 0);
+    assert_int_equal(patiently(0, ALL_VOUCH), 1);
+    client_assert_reply(&node, MESSAGE_ACK, address);
+}
+
 TEST(that_client_gets_no_nak_when_it_reboots)
 {
     come_and_go(0);
@@ -337,6 +350,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup_small, exchange_case_teardown)
         CASE(a_spare_address_returns_to_its_last_client),
+        CASE(rule_50_the_lender_recalls_a_spare_address_that_a_client_renews),
         CASE(that_client_gets_no_nak_when_it_reboots),
         CASE(without_quorum_that_client_has_no_claim_to_the_spare_address_of_a_peer),
         CASE(new_clients_get_unused_spare_addresses_before_those_of_past_clients),

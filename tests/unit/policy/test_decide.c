@@ -115,11 +115,13 @@ TEST(rule_41_an_offer_says_the_time_that_will_be_committed)
     X(47, INIT_REBOOT, OTHER(EXPIRED), QUIET, SILENT, UNKNOWN_LEASE)  \
     X(49, RENEWING, OURS(BOUND), QUIET, PROPOSE_BIND, RENEWED)        \
     X(53, RENEWING, OURS(RELEASED), QUIET, PROPOSE_BIND, BOUND)       \
-    X(50, RENEWING, NONE, QUIET, SILENT, UNKNOWN_LEASE)               \
-    X(50, RENEWING, NONE, SURE, NAK, UNKNOWN_LEASE)                   \
+    X(50, RENEWING, NONE, QUIET, PROPOSE_BIND, BOUND)                 \
+    X(50, RENEWING, NONE, SURE, PROPOSE_BIND, BOUND)                  \
+    X(50, RENEWING, OTHER(EXPIRED), QUIET, PROPOSE_BIND, BOUND)       \
+    X(50, RENEWING, OTHER(DECLINED), QUIET, NAK, IN_QUARANTINE)       \
     X(50, RENEWING, OTHER(BOUND), QUIET, NAK, LEASED_TO_OTHER)        \
     X(52, REBINDING, OURS(BOUND), QUIET, PROPOSE_BIND, RENEWED)       \
-    X(52, REBINDING, NONE, QUIET, SILENT, UNKNOWN_LEASE)              \
+    X(52, REBINDING, NONE, QUIET, PROPOSE_BIND, BOUND)                \
     X(52, REBINDING, OTHER(BOUND), QUIET, NAK, LEASED_TO_OTHER)       \
     X(56, RELEASE, OURS(BOUND), QUIET, PROPOSE_RELEASE, RELEASED)     \
     X(56, RELEASE, OURS(RELEASED), QUIET, SILENT, UNKNOWN_LEASE)      \
@@ -193,7 +195,7 @@ TEST(rule_47_init_reboot_without_a_record_is_silence_until_the_settings_say_nak)
     assert_rows_of(47);
 }
 
-TEST(rule_50_renewing_without_a_record_is_silence_and_of_another_s_address_a_nak)
+TEST(rule_50_a_renewal_adopts_a_free_address_and_is_refused_that_of_another)
 {
     assert_rows_of(50);
 }
@@ -208,12 +210,57 @@ TEST(rule_47_what_was_offered_a_moment_ago_is_taken_up_without_naming_a_server)
     for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         scene(kinds[i], lan_address(1, 101));
         facts.offered = lan_address(1, 102);
-        assert_decided(VERDICT_SILENT, REASON_UNKNOWN_LEASE);
+        assert_int_equal(
+            decided().reason,
+            kinds[i] == REQUEST_INIT_REBOOT ? REASON_UNKNOWN_LEASE : REASON_BOUND);
         facts.offered = lan_address(1, 101);
         assert_decided(VERDICT_PROPOSE_BIND, REASON_BOUND);
         put(lan_address(1, 101), "c2", LEASE_BOUND);
         assert_decided(VERDICT_NAK, REASON_LEASED_TO_OTHER);
         lease_table_clear(leases);
+    }
+}
+
+static bool is_just_offered(void *data, struct ip4 address, unsigned keepers)
+{
+    (void)data;
+    (void)address;
+    return (keepers & KEPT_BY_NEW_OFFER) != 0;
+}
+
+TEST(rule_50_adoption_ends_no_other_lease_and_overtakes_no_offer)
+{
+    scene(REQUEST_RENEWING, lan_address(1, 101));
+    assert_false(decided().is_known); /* so the rates for new clients apply */
+    facts.is_kept = is_just_offered;
+    assert_decided(VERDICT_NAK, REASON_LEASED_TO_OTHER);
+    facts.is_kept = NULL;
+    put(lan_address(1, 102), "c1", LEASE_BOUND);
+    assert_decided(VERDICT_NAK, REASON_MOVED);
+}
+
+TEST(rule_50_adoption_does_not_get_around_what_depends_on_the_relay)
+{
+    static const struct class_term by_port = { .kind = TERM_AGENT_INFO,
+                                               .number = 1,
+                                               .comparison = COMPARISON_PRESENT };
+    static const struct client_class ports = {
+        .name = { (const uint8_t *)"ports", 5 },
+        .terms = &by_port,
+        .n_terms = 1,
+        .times = { { TIMES_UNSET_S }, { TIMES_UNSET_S }, { TIMES_UNSET_S }, { TIMES_UNSET_S } }
+    };
+
+    for (unsigned i = 0; i < 3; i++) {
+        lan.networks[0].limits.leases_per_circuit = i == 1;
+        lan.settings.classes = &ports;
+        lan.settings.n_classes = i == 2;
+        scene(REQUEST_RENEWING, lan_address(1, 101));
+        assert_decided(VERDICT_PROPOSE_BIND, REASON_BOUND);
+        request.is_off_link = true;
+        assert_int_equal(decided().verdict, i == 0 ? VERDICT_PROPOSE_BIND : VERDICT_NAK);
+        request.kind = REQUEST_REBINDING;
+        assert_decided(VERDICT_PROPOSE_BIND, REASON_BOUND);
     }
 }
 
@@ -406,7 +453,9 @@ int main(void)
         CASE(rfc_2131_4_3_2_to_4_3_5),
         CASE(rule_47_init_reboot_without_a_record_is_silence_until_the_settings_say_nak),
         CASE(rule_47_what_was_offered_a_moment_ago_is_taken_up_without_naming_a_server),
-        CASE(rule_50_renewing_without_a_record_is_silence_and_of_another_s_address_a_nak),
+        CASE(rule_50_a_renewal_adopts_a_free_address_and_is_refused_that_of_another),
+        CASE(rule_50_adoption_ends_no_other_lease_and_overtakes_no_offer),
+        CASE(rule_50_adoption_does_not_get_around_what_depends_on_the_relay),
         CASE(rule_45_an_address_of_another_link_is_refused_if_authoritative),
         CASE(rule_46_a_client_with_another_binding_is_refused_the_one_it_asks_for),
         CASE(rule_46_what_is_reserved_for_another_or_in_no_pool_is_refused),

@@ -141,12 +141,27 @@ static bool prefers_class(
              lease_period_is_running(&row.period, now));
 }
 
+/* Returns whether a REQUEST is refused only because its address has become a spare one: since its
+ * OFFER, since the client's last lease, or during a lease that the log lacks. In the last case only
+ * the lender knows that this is none of its loans. */
+static bool is_kept_from_own(const struct exchanges *x, const struct exchange4 *e)
+{
+    const enum reason reason = e->head.decision.reason;
+    const bool renews = e->request.kind == REQUEST_RENEWING || e->request.kind == REQUEST_REBINDING;
+    struct lease row;
+
+    return (reason == REASON_LEASED_TO_OTHER || reason == REASON_LENT_BY_PEER) &&
+           find_spare(x, e->request.address, &row) &&
+           (offers_is_to(x->offers, e->head.key, row.address) ||
+            bytes_equal(row.client_key, e->request.client) ||
+            (renews && row.node == e->head.view.self));
+}
+
 bool exchange4_recalls_first(struct exchanges *x, struct exchange4 *e, struct instant cluster_time)
 {
     const struct decision d = e->head.decision;
     const bool grants = d.verdict == VERDICT_OFFER || d.verdict == VERDICT_PROPOSE_BIND;
     const struct ip4 chosen = grants ? e->grant.address : IP4_ANY;
-    struct lease row;
 
     if (!exchange_may_recall(x, &e->head)) {
         return false;
@@ -155,12 +170,7 @@ bool exchange4_recalls_first(struct exchanges *x, struct exchange4 *e, struct in
         return true;
     }
     if (e->request.kind != REQUEST_DISCOVER && e->request.kind != REQUEST_BOOTP) {
-        /* An address can become a spare one between its OFFER and the REQUEST. */
-        return (d.reason == REASON_LEASED_TO_OTHER || d.reason == REASON_LENT_BY_PEER) &&
-               find_spare(x, e->request.address, &row) &&
-               (offers_is_to(x->offers, e->head.key, row.address) ||
-                bytes_equal(row.client_key, e->request.client)) &&
-               recall_only(x, e, row.address);
+        return is_kept_from_own(x, e) && recall_only(x, e, e->request.address);
     }
     if (grants ? offers_is_to(x->offers, e->head.key, e->grant.address) ||
                      (e->grant.takes_over && !e->grant.was_declined)

@@ -183,13 +183,13 @@ static bool is_owned(const struct exchanges *x, const struct exchange6 *e, struc
 {
     return p.length == IP6_BITS &&
            (ip6_equal(p.address, e->requester.client.link_address) ||
+            ip6_equal(p.address, e->head.network->ipv6.service_address) ||
             (x->ops.is_own6 != NULL && x->ops.is_own6(x->ops.data, p.address)));
 }
 
 /*
  * Implements decide6_facts.is_kept. Also skips leases with a pending Bind6 for another client: in a
- * nearly full pool, many clients would pick the same one. A bound lease or a reservation takes
- * precedence.
+ * nearly full pool, many clients would pick the same one. A bound lease takes precedence.
  */
 static bool is_kept(void *data, struct prefix6 p)
 {
@@ -197,10 +197,11 @@ static bool is_kept(void *data, struct prefix6 p)
     const struct exchange6 *e = &x->v6->current;
     uint64_t lease = hash_of_lease(&p);
     const struct pending6 *pending = &x->v6->pending[lease & (PENDING6_MAX - 1)];
+    const bool is_pending = pending->lease == lease && pending->client != e->client &&
+                            network6_reservation_of(store_map(x->store), p) == NULL;
     struct lease6 row;
 
-    return ((pending->lease == lease && pending->client != e->client) || is_owned(x, e, p)) &&
-           network6_reservation_of(store_map(x->store), p) == NULL &&
+    return (is_pending || is_owned(x, e, p)) &&
            !(lease6_table_find(store6_leases(x->store), p, &row) && row.state == LEASE_BOUND);
 }
 

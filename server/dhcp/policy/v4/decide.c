@@ -410,6 +410,29 @@ static struct decision renew_moved(
     return (struct decision){ .verdict = VERDICT_REPEAT_ACK, .reason = REASON_RUNNING_OUT };
 }
 
+/* Returns whether the renewal has bypassed a relay whose data a limit or a class needs. */
+static bool lacks_relay(const struct decide_facts *f)
+{
+    return f->request->kind == REQUEST_RENEWING && f->request->is_off_link &&
+           (f->scope->network->limits.leases_per_circuit > 0 ||
+            classify_tests_relay(network_map_settings(f->map)));
+}
+
+/* Answers the renewal of a free pool address that has no record of the client (RFC.md rule 50).
+ * After silence the client would go on using the address, and a new client might get it too. */
+static struct decision adopt(
+    const struct decide_facts *f, const struct address_status *s, struct grant *ret_grant)
+{
+    /* A Bind would end the other lease, which the client uses if this message is a late copy. */
+    if (is_bound_elsewhere(f, s->address)) {
+        return nak(REASON_MOVED);
+    }
+    if (lacks_relay(f)) { /* the client starts over through its relay, and is offered the address */
+        return nak(REASON_UNKNOWN_LEASE);
+    }
+    return is_over_limit(f, s->address) ? silence(REASON_LIMITED) : bind(f, s, ret_grant);
+}
+
 /* DHCPREQUEST in RENEWING or REBINDING state (RFC 2131 4.3.2). An expired lease is revived (RFC.md
  * rule 53). */
 static struct decision renew(const struct decide_facts *f, struct grant *ret_grant)
@@ -429,7 +452,7 @@ static struct decision renew(const struct decide_facts *f, struct grant *ret_gra
     if (is_promised(f, &s)) {
         return nak(REASON_LEASED_TO_OTHER);
     }
-    return has_claim(f, &s) ? bind(f, &s, ret_grant) : unknown(f);
+    return has_claim(f, &s) ? bind(f, &s, ret_grant) : adopt(f, &s, ret_grant);
 }
 
 /* DHCPINFORM (RFC 2131 4.3.5): no lease is created or checked. */

@@ -293,15 +293,16 @@ static void bind(struct assignment6 *g, struct prefix6 p, const struct verdict6 
     plan6_add(g->plan, &lease);
 }
 
-/* Returns whether the message renews @p within its vacant hold: a loan that the log lacks. */
-static bool renews_vacant(const struct assignment6 *g, struct prefix6 p)
+/* Returns whether the message renews @p although the log has no lease of it. */
+static bool renews_unrecorded(const struct assignment6 *g, struct prefix6 p)
 {
     const struct request6 *q = g->f->requester->request;
     struct lease6 row;
 
     for (unsigned i = 0; q->n_ias > 1 && assign6_is_renewal(g) && i < q->n_items; i++) {
         if (prefix6_equal(q->items[i], p)) {
-            return lease6_table_find(g->f->context.leases, p, &row) && hold_is_vacant(&row.period);
+            return !lease6_table_find(g->f->context.leases, p, &row) ||
+                   hold_is_vacant(&row.period) || lease_period_is_remembered(&row.period);
         }
     }
     return false;
@@ -311,7 +312,7 @@ static bool renews_vacant(const struct assignment6 *g, struct prefix6 p)
 static bool is_of_other_ia(const struct assignment6 *g, struct prefix6 p)
 {
     const struct prefix6 *items = request6_items(g->f->requester->request, ia_of(g));
-    bool is_so = doubt6_is_renewed(g->f, p) || renews_vacant(g, p);
+    bool is_so = doubt6_is_renewed(g->f, p) || renews_unrecorded(g, p);
 
     for (unsigned i = 0; is_so && i < ia_of(g)->n_items; i++) {
         is_so = !prefix6_equal(items[i], p);
@@ -329,13 +330,17 @@ static bool renews_revoked(const struct assignment6 *g, struct prefix6 p)
            lease6_is_held(&row, g->f->context.now);
 }
 
+bool assign6_is_kept(const struct assignment6 *g, struct prefix6 p)
+{
+    return g->f->is_kept != NULL && g->f->is_kept(g->f->data, p);
+}
+
 static bool is_kept(void *data, struct prefix6 p)
 {
     const struct assignment6 *g = data;
 
     return plan6_gives(g->plan, p) || doubt6_is_usurped(g->f, p) || is_of_other_ia(g, p) ||
-           renews_revoked(g, p) || renumber6_is_deprecated(g->f, p) ||
-           (g->f->is_kept != NULL && g->f->is_kept(g->f->data, p));
+           renews_revoked(g, p) || renumber6_is_deprecated(g->f, p) || assign6_is_kept(g, p);
 }
 
 static bool may_take_over(void *data, const struct verdict6 *v)
@@ -454,16 +459,24 @@ bool assign6_admits(const struct assignment6 *g, const struct location6 *locatio
     return wanted == NULL || classes_admit(wanted, &g->f->requester->classes);
 }
 
-/* After a recovery, selects @p if the client renews it, and it is free in one of its pools. */
+/* A renewal may be a late copy if its IA has a lease, or if the client has just given one up. After
+ * a recovery it more likely names a lost lease. */
+static bool may_adopt(const struct assignment6 *g)
+{
+    return assign6_is_renewal(g) &&
+           (g->f->is_in_doubt || (g->f->given_up_at.ms < 0 && !assign6_has_record(g)));
+}
+
+/* Selects @p if the client renews it, and it is free in one of its pools. */
 static bool adopts(const struct assignment6 *g, struct prefix6 p, struct choice6 *ret_choice)
 {
     struct verdict6 v;
 
-    if (!doubt6_is_renewed(g->f, p) || !prefix6_is_valid(p) || renumber6_is_deprecated(g->f, p) ||
+    if (!may_adopt(g) || !prefix6_is_valid(p) || renumber6_is_deprecated(g->f, p) ||
         (lease6_kind_of(p) == LEASE6_ADDRESS) != (ia_of(g)->kind == IA_ADDRESSES) ||
-        plan6_gives(g->plan, p) || (g->f->is_kept != NULL && g->f->is_kept(g->f->data, p)) ||
-        check_bind(g, p, &v) != OUTCOME_DONE || v.is_own || !v.in_pool ||
-        v.location.network != g->f->requester->network || !assign6_admits(g, &v.location)) {
+        plan6_gives(g->plan, p) || assign6_is_kept(g, p) || check_bind(g, p, &v) != OUTCOME_DONE ||
+        v.is_own || !v.in_pool || v.location.network != g->f->requester->network ||
+        !assign6_admits(g, &v.location)) {
         return false;
     }
     *ret_choice = (struct choice6){ .prefix = p, .source = CHOICE6_WANTED, .verdict = v };

@@ -53,10 +53,13 @@ bool assign6_find_own(const struct assignment6 *g, struct prefix6 p, struct leas
 /* Returns whether the current IA has a lease in any network. */
 bool assign6_has_record(const struct assignment6 *g);
 
-/* Returns whether the current IA renews a lease that a recovery has lost, and can keep it. */
+/* Returns whether the current IA renews a lease that the log lacks, and can keep it. */
 bool assign6_can_adopt(const struct assignment6 *g);
 
 /* Returns whether the settings show that @p is not appropriate for the client's link. */
 bool assign6_is_off_link(const struct assignment6 *g, struct prefix6 p);
+
+/* Returns whether this node's soft state makes @p unavailable to the client. */
+bool assign6_is_kept(const struct assignment6 *g, struct prefix6 p);
 
 #endif

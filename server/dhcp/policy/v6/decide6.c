@@ -8,11 +8,10 @@
 #include "storage/lease/hold.h"
 
 /*
- * A RENEW or REBIND of a reserved lease needs no record. dhcpd writes no lease for `fixed-address6`
- * and `fixed-prefix6`, so after a migration NoBinding would send exactly the servers and routers
- * through a new REQUEST. Any other REBIND without a record is ignored, since another server may
- * know the client. But a lease that is another client's gets a lifetime of 0, because silence would
- * leave a duplicate address.
+ * A RENEW or REBIND needs no record if its lease is reserved for the client, or is free in one of
+ * its pools. Any other REBIND without a record is ignored, since another server may know the
+ * client. But a lease that is another client's gets a lifetime of 0, because silence would leave a
+ * duplicate address.
  */
 
 static struct decision silence(enum reason reason)
@@ -239,9 +238,11 @@ static struct decision renew(struct assignment6 *g)
     bool is_ours = q->kind == REQUEST6_RENEW;
 
     for (g->ia = 0; g->ia < q->n_ias; g->ia++) {
-        has_record[g->ia] = assign6_has_record(g) || names_reserved(g) || assign6_can_adopt(g);
+        const bool is_known = assign6_has_record(g) || names_reserved(g);
+
+        has_record[g->ia] = is_known || assign6_can_adopt(g);
         is_ours |= has_record[g->ia];
-        g->is_known |= has_record[g->ia];
+        g->is_known |= is_known || (has_record[g->ia] && g->f->is_in_doubt);
     }
     for (g->ia = 0; g->ia < q->n_ias; g->ia++) {
         if (has_record[g->ia] || (is_ours && q->ias[g->ia].n_items == 0) ||

@@ -52,12 +52,13 @@ struct decide6_facts {
     bool is_losing_quorum;               /* a Bind6 would probably get no result */
     const struct prefix_table *reported; /* for renumber6_value(); NULL with a working quorum */
     struct lender lender;                /* `client` is without an IAID */
-    struct instant given_up_at;  /* cluster time; leases not renewed after it may be released */
-    struct instant bound_at;     /* of this node's Bind6 for an earlier copy, or INSTANT_NEVER */
-    bool lacks_room;             /* for a new row of this client (storage/room.h) */
-    bool has_lost_lease;         /* the client has tried to RENEW a lease that was handed over */
-    bool is_in_doubt;            /* after a recovery, hosts may have leases that the log lacks */
-    bool is_just_restored;       /* that is because of a restore */
+    struct instant
+        given_up_at;         /* cluster time, or < 0; leases not renewed after it may be released */
+    struct instant bound_at; /* of this node's Bind6 for an earlier copy, or INSTANT_NEVER */
+    bool lacks_room;         /* for a new row of this client (storage/room.h) */
+    bool has_lost_lease;     /* the client has tried to RENEW a lease that was handed over */
+    bool is_in_doubt;        /* after a recovery, hosts may have leases that the log lacks */
+    bool is_just_restored;   /* that is because of a restore */
     struct instant recovered_at; /* cluster time */
     struct instant claims_since; /* see hold_old_claim() */
     /* Returns the result of probing for a host at @target, other than the client (doubt6.h). */

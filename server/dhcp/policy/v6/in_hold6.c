@@ -64,7 +64,7 @@ static bool is_reliable(const struct assignment6 *g, const struct lease6 *row)
         return false;
     }
     if (hold_is_vacant(&row->period)) {
-        return may_give_anew(g->f);
+        return may_give_anew(g->f) && !assign6_is_kept(g, row->prefix);
     }
     return !lease_period_is_spare(&row->period) ||
            (lender_owns(&lender, &row->period) &&
@@ -165,14 +165,13 @@ static void renew(struct assignment6 *g)
 /* A vacant hold is not filed under the client's DUID, so only the reservation leads to it. */
 static void give_reserved(struct assignment6 *g, const struct subnet6 *subnet)
 {
-    const struct reservation *r = g->f->requester->reservation;
-    struct ip6 address;
+    struct prefix6 reserved[RESERVATION6_LIST_MAX];
+    const unsigned n = reservation6_list_in(subnet, g->f->requester->reservation, reserved);
+    const unsigned n_before = g->plan->n;
 
-    if (subnet != NULL && reservation_address6(r, subnet, &address)) {
-        give(g, prefix6_of(address, IP6_BITS));
-    }
-    for (unsigned i = 0; subnet == NULL && i < r->n_prefixes; i++) {
-        give(g, r->prefixes[i]);
+    /* An IA gets all reserved prefixes, but one address in a subnet. */
+    for (unsigned i = 0; i < n && (subnet == NULL || g->plan->n == n_before); i++) {
+        give(g, reserved[i]);
     }
 }
 
@@ -246,8 +245,7 @@ static void search_pool(struct assignment6 *g, struct search *q, const struct po
             q->counts.of_mac += q->lender.tags.mac != 0; /* to another IA of this message */
             q->counts.of_circuit += q->lender.tags.circuit != 0;
         }
-        if (score > q->score && can_give(g, &row, &lease) &&
-            (g->f->is_kept == NULL || !g->f->is_kept(g->f->data, row.prefix))) {
+        if (score > q->score && can_give(g, &row, &lease) && !assign6_is_kept(g, row.prefix)) {
             q->score = score;
             q->best = lease;
         }
