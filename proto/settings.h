@@ -41,10 +41,7 @@ enum {
     LEASE_REBIND_PERMILLE = 875,
 };
 
-enum {
-    SPARE_DEFAULT = 10, /* spare addresses for each pool and server */
-    SPARE_MAX = 1000,
-};
+enum { SPARE_MAX = 1000 }; /* spare addresses for each pool and server */
 
 enum {
     RESERVED6_MAX = 8,     /* IPv6 addresses in one reservation; prefixes likewise */

@@ -1,5 +1,5 @@
 # Enter your hosts here. leasehold_node counts only with an offline CA; a replacement then needs a number that no node ever had.
-# Two hosts are enough if network.yaml has "without-quorum: serve". A third can be added later.
+# Two hosts are enough. A third can be added later.
 leasehold:
   hosts:
     dhcp1: {ansible_host: 10.0.0.1, leasehold_node: 1}

@@ -1,7 +1,6 @@
 # The settings for the cluster of offline-ca-node.yaml. They are the same for all nodes, so you need
 # this file on one node only. SETTINGS.md explains the keys, and
 # `leasehold settings check network.yaml` reports all errors without applying anything.
-without-quorum: serve
 networks:
   - name: lan
     authoritative: after-2s

@@ -19,8 +19,6 @@ from story import Story, run_story
 
 DIRECTOR = "02:00:00:00:00:01"
 NETWORK = f"""\
-without-quorum: serve
-spare: 10
 networks:
   - name: lan
     headroom: 16h
@@ -88,7 +86,7 @@ class TwoDemo(Story):
 
     def tell(self) -> None:
         first, second = self.lab.nodes.values()
-        self.head("Starting two servers with `without-quorum: serve`")
+        self.head("Starting two servers")
         self.lab.start(NETWORK)
         self.wait_until_whole()
         self.boot_all()

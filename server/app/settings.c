@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/event.h"
 #include "base/log.h"
+#include "proto/level.h"
 #include "replication/dir_switch.h"
 #include "server/app/state.h"
 #include "server/config/node_home.h"
@@ -79,7 +80,7 @@ static void log_problems(const struct config_problems *problems, const char *pat
 }
 
 /* Reads network.yaml into f->file. Returns false, and logs why, if it is missing or invalid. */
-static bool read_first(struct first_settings *f, const char *path)
+static bool read_first(struct first_settings *f, const char *path, unsigned level)
 {
     struct config_problems *problems = calloc(1, sizeof *problems);
     int r = problems == NULL ? ERR_NOMEM
@@ -95,7 +96,7 @@ static bool read_first(struct first_settings *f, const char *path)
             "no-settings", "file=%s reason=\"%s\"", path, config_read_error(r, CONFIG_TEXT_MAX));
     }
     if (r == 0) {
-        r = settings_file_parse(bytes_of(f->text, f->n_text), problems, &f->file);
+        r = settings_file_parse_at(bytes_of(f->text, f->n_text), level, problems, &f->file);
         if (r == SETTINGS_FILE_INVALID) {
             log_problems(problems, path);
         }
@@ -151,12 +152,14 @@ static void propose_first(struct app *a)
 static void begin_with_file(struct app *a)
 {
     const struct replica *r = host_replica(a->host);
+    const unsigned level =
+        store_cluster_id(a->store) == 0 ? level_highest() : store_level(a->store);
     struct first_settings *f = &a->first;
 
     if (proposal_is_pending(&f->proposal) || !replica_is_leader(r) || !replica_is_caught_up(r)) {
         return;
     }
-    if (f->file == NULL && !read_first(f, a->settings_path)) {
+    if (f->file == NULL && !read_first(f, a->settings_path, level)) {
         forget_first(f);
         return;
     }

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 
 #include "base/err.h"
+#include "proto/level.h"
 #include "proto/settings_codec.h"
+#include "server/config/settings_defaults.h"
 #include "server/config/settings_definitions.h"
 #include "server/config/settings_locate.h"
 #include "server/config/settings_prefixes.h"
@@ -94,15 +96,22 @@ static struct settings settings_of(
     return s;
 }
 
+static void inherit_quorum(struct quorum_record *q, struct quorum_record outer)
+{
+    q->mode = q->mode == QUORUM_UNSET ? outer.mode : q->mode;
+    q->spare = q->spare == QUORUM_UNSET ? outer.spare : q->spare;
+}
+
 /* Resolves `without-quorum` and `spare`. Under `renew`, `spare` is left out: it has no effect, and
  * would need a higher feature level. */
-static void inherit_quorum(struct network_record *n, const struct quorum_record *outer)
+static void resolve_quorum(
+    struct network_record *n, const struct settings_record *top, struct settings_defaults defaults)
 {
-    const int mode = n->quorum.mode == QUORUM_UNSET ? outer->mode : n->quorum.mode;
-    const uint32_t spare = n->quorum.spare == QUORUM_UNSET ? outer->spare : n->quorum.spare;
-
-    n->value.without_quorum = (enum without_quorum)mode;
-    n->value.spare = mode == WITHOUT_QUORUM_SERVE ? spare : 0;
+    inherit_quorum(&n->quorum, top->quorum);
+    inherit_quorum(
+        &n->quorum, (struct quorum_record){ (int)defaults.without_quorum, defaults.spare });
+    n->value.without_quorum = (enum without_quorum)n->quorum.mode;
+    n->value.spare = n->quorum.mode == WITHOUT_QUORUM_SERVE ? n->quorum.spare : 0;
 }
 
 /* Resolves `delay-threshold`, and the server identifier. That is the network's own service address
@@ -126,16 +135,18 @@ static void inherit_failover(struct network_record *n, const struct settings_rec
     }
 }
 
-static void inherit_detection(struct subnet *s, enum conflict_detection top)
+static void inherit_detection(struct subnet *s, enum conflict_detection outer)
 {
     if (s->conflict_detection == CONFLICT_DETECTION_UNSET) {
-        s->conflict_detection = top == CONFLICT_DETECTION_UNSET ? CONFLICT_DETECTION_ARP : top;
+        s->conflict_detection = outer;
     }
 }
 
 /* Builds the settings from the parsed records, and resolves what they inherit. */
-static int assemble(struct settings_record *record, struct arena *arena, struct settings *ret_value)
+static int assemble(
+    struct settings_record *record, unsigned level, struct arena *arena, struct settings *ret_value)
 {
+    const struct settings_defaults defaults = settings_defaults_at(level);
     struct network *networks = arena_array(arena, record->n_networks, sizeof *networks);
     uint32_t serial = 1;
 
@@ -150,12 +161,13 @@ static int assemble(struct settings_record *record, struct arena *arena, struct 
             return ERR_NOMEM;
         }
         times_inherit(&n->times, &record->times);
-        inherit_quorum(n, &record->quorum);
+        resolve_quorum(n, record, defaults);
         inherit_failover(n, record);
         for (unsigned j = 0; j < n->value.n_subnets; j++) {
             subnets[j] = n->value.subnets[j];
             times_inherit(&subnets[j].times, &n->times);
             inherit_detection(&subnets[j], record->conflict_detection);
+            inherit_detection(&subnets[j], defaults.conflict_detection);
             if (assemble_pools(&subnets[j], arena) != 0) {
                 return ERR_NOMEM;
             }
@@ -303,7 +315,8 @@ static int read_settings(struct walk *w, yaml_node_t *root, void *data)
     walk_mapping(w, root, &settings_schema, &record);
     file->notes = w->notes;
 
-    int r = w->arena->is_exhausted ? ERR_NOMEM : assemble(&record, w->arena, &file->value);
+    int r =
+        w->arena->is_exhausted ? ERR_NOMEM : assemble(&record, file->level, w->arena, &file->value);
 
     file->value.n_prefixes = definitions.n_prefixes;
     file->value.prefixes = definitions.prefixes;
@@ -314,8 +327,11 @@ static int read_settings(struct walk *w, yaml_node_t *root, void *data)
     return r;
 }
 
-int settings_file_parse(
-    struct bytes text, struct config_problems *problems, struct settings_file **ret_file)
+int settings_file_parse_at(
+    struct bytes text,
+    unsigned level,
+    struct config_problems *problems,
+    struct settings_file **ret_file)
 {
     CLEANUP(settings_file_freep) struct settings_file *file = calloc(1, sizeof *file);
     struct source source = { .file = file, .text = text };
@@ -325,6 +341,7 @@ int settings_file_parse(
         return ERR_NOMEM;
     }
     arena_init(&file->arena);
+    file->level = level;
 
     int r = walk_document(text, &file->arena, problems, &reader);
 
@@ -334,6 +351,12 @@ int settings_file_parse(
     *ret_file = file;
     file = NULL;
     return 0;
+}
+
+int settings_file_parse(
+    struct bytes text, struct config_problems *problems, struct settings_file **ret_file)
+{
+    return settings_file_parse_at(text, level_highest(), problems, ret_file);
 }
 
 void settings_file_put(
@@ -347,13 +370,10 @@ void settings_file_put(
     c->source = is_packed ? bytes_of(NULL, 0) : text;
 }
 
-void settings_write_quorum_keys(struct yaml_out *y, bool may_be_pair, bool pair_serves_alone)
+void settings_write_pair_keys(struct yaml_out *y, bool may_be_pair, bool pair_serves_alone)
 {
-    const bool needs_night = may_be_pair && !pair_serves_alone;
-
-    yaml_out_pair(y, "without-quorum", "serve");
-    yaml_out_pair(y, "spare", needs_night ? "10" : "5");
-    yaml_out_pair(y, "headroom", needs_night ? SETTINGS_NIGHT_HEADROOM : NULL);
+    yaml_out_pair(
+        y, "headroom", may_be_pair && !pair_serves_alone ? SETTINGS_NIGHT_HEADROOM : NULL);
     yaml_out_switch(y, "pair-serves-alone", pair_serves_alone ? "yes" : NULL);
 }
 

@@ -15,6 +15,7 @@
  */
 struct settings_file {
     struct settings value; /* borrows from the arena */
+    unsigned level;        /* the feature level whose defaults it has */
     struct bytes encoded;
     /* `encoded` and the text compressed, if too long for an entry; else empty */
     struct bytes packed;
@@ -27,8 +28,15 @@ enum settings_file_outcome {
     SETTINGS_FILE_INVALID = 1, /* see the problems */
 };
 
-/* Parses @text. Returns 0, ERR_NOMEM, or SETTINGS_FILE_INVALID with @problems sorted by
- * position. */
+/* Parses @text for a cluster at the feature @level (settings_defaults.h). Returns 0, ERR_NOMEM, or
+ * SETTINGS_FILE_INVALID with @problems sorted by position. */
+int settings_file_parse_at(
+    struct bytes text,
+    unsigned level,
+    struct config_problems *problems,
+    struct settings_file **ret_file);
+
+/* Likewise, at the highest level. Settings that go into the log need the level of their cluster. */
 int settings_file_parse(
     struct bytes text, struct config_problems *problems, struct settings_file **ret_file);
 struct yaml_out;
@@ -40,12 +48,10 @@ struct yaml_out;
 #define SETTINGS_PAIR_PRICE \
     "you must wipe a node that you have replaced, and never start one from an old disk image"
 
-/* Writes `without-quorum: serve` and `spare` into the open mapping, as all generated settings have
- * them. They are not the default, because older settings must keep their meaning.
- * `pair-serves-alone` has a price, so it needs the operator's choice. A cluster that @may_be_pair
- * without that key loses quorum with one node, and gets a long headroom and more spare
- * addresses. */
-void settings_write_quorum_keys(struct yaml_out *y, bool may_be_pair, bool pair_serves_alone);
+/* Writes the keys of a pair into the open mapping of generated settings. `pair-serves-alone` has a
+ * price, so it needs the operator's choice. A cluster that @may_be_pair without that key loses
+ * quorum with one node, and gets a long headroom. */
+void settings_write_pair_keys(struct yaml_out *y, bool may_be_pair, bool pair_serves_alone);
 
 struct settings_file *settings_file_free(struct settings_file *f);
 

@@ -515,7 +515,7 @@ static const struct field settings_fields[] = {
 
 static const struct settings_record settings_defaults = {
     .times = TIMES_NONE,
-    .quorum = { WITHOUT_QUORUM_RENEW, SPARE_DEFAULT },
+    .quorum = { QUORUM_UNSET, QUORUM_UNSET },
     .conflict_detection = CONFLICT_DETECTION_UNSET,
     .events = EVENTS_KEPT,
     .history = HISTORY_KEPT,

@@ -14,7 +14,7 @@
 
 enum { QUORUM_UNSET = INT32_MAX };
 
-/* `without-quorum` and `spare` of one scope. In a network, each may be QUORUM_UNSET. */
+/* `without-quorum` and `spare` of one scope. Each may be QUORUM_UNSET. */
 struct quorum_record {
     int mode; /* enum without_quorum */
     uint32_t spare;

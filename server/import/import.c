@@ -29,8 +29,8 @@
  *   needs `--partial` if a client has one. If a user shares more than half of a range, the range
  *   stays, because its DHCP clients would go without addresses.
  * - Dynamic BOOTP keeps its pools.
- * - The settings get `without-quorum: serve`. They keep `pair-serves-alone` if the cluster has it,
- *   and on a pair without it they get `headroom: 16h`.
+ * - The settings keep `pair-serves-alone` if the cluster has it, and on a pair without it they get
+ *   `headroom: 16h`.
  *
  * In DHCPv6, the import converts subnets, pools, prefix pools (from Kea with an excluded /64),
  * lifetimes, timers, `rapid-commit`, `preference`, options with definitions and vendor spaces, and
@@ -46,9 +46,8 @@
  * neither written nor printed. With --strict, the command writes nothing if the report has a
  * problem.
  *
- * If the old server pinged addresses and has several networks, the subnets get
- * `conflict-detection: yes`. Other servers can give a client one boot file in the header and
- * another in option 67; Leasehold gives it one, and the import reports such clients.
+ * Other servers can give a client one boot file in the header and another in option 67; Leasehold
+ * gives it one, and the import reports such clients.
  */
 
 const struct import_format import_formats[] = {
@@ -217,7 +216,6 @@ static void finalize_ipv4(struct plan *p, const struct import_options *options)
     plan_finalize_identifiers(p);
     plan_finalize_global_hosts(p);
     plan_finalize_octets(p);
-    plan_finalize_probes(p);
     plan_finalize_precedence(p);
     plan_finalize_withheld(p);
     plan_finalize_classes(p);
@@ -274,7 +272,6 @@ int import_configuration(
     if (p->networks == NULL) {
         return 0;
     }
-    p->serves_alone = options->serves_alone;
     p->may_be_pair = options->may_be_pair;
     p->pair_serves_alone = options->pair_serves_alone;
     note_many(p);

@@ -29,9 +29,8 @@ struct import_options {
     struct import_extra_file
         extra_files[IMPORT_EXTRA_FILES_MAX]; /* further files, if the format takes several */
     const char *why_no_names;                /* why DNS names are not imported; NULL: they are */
-    bool serves_alone;                       /* write `without-quorum: serve` */
-    bool pair_serves_alone;                  /* write that key too */
-    bool may_be_pair;                        /* see settings_write_quorum_keys() */
+    bool pair_serves_alone;                  /* write that key */
+    bool may_be_pair;                        /* see settings_write_pair_keys() */
     const char *keys_file;                   /* file that will receive the TSIG secrets; or NULL */
     const char *name;                        /* of the first file; may be NULL */
     struct plan_piece *pieces;               /* of the texts that consist of several files */

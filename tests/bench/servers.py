@@ -38,7 +38,7 @@ networks:
   - name: lan
     lease-time: {{default: 1h, min: 1m, max: 1d}}
     subnets:
-      - {{subnet: 10.0.0.0/9, pools: [{{range: {POOL}}}]}}
+      - {{subnet: 10.0.0.0/9, conflict-detection: arp, pools: [{{range: {POOL}}}]}}
 """
 LARGE_NETWORK = NETWORK.replace("/9", "/8").replace(POOL, "10.0.0.1-10.126.255.254}, {range: 10.128.0.1-10.255.255.254")
 

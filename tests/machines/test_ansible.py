@@ -14,7 +14,6 @@ from lab import wait_for
 NODES = (1, 2, 3)
 NEWCOMER = 4
 SETTINGS = """\
-without-quorum: serve
 networks:
   - name: lan
     subnets: [{subnet: 192.168.1.0/24, pools: [{range: 192.168.1.100-192.168.1.200}]}]

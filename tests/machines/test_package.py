@@ -85,7 +85,6 @@ def test_the_service_of_the_timer_makes_backups_in_its_sandbox(machine):
 def test_the_first_release_is_upgraded(machine, lab):
     """The server goes on while the package is changed, and has its leases after its restart."""
     machine.sh(f"dpkg-deb -x {PACKAGE} newer; apt-get install -y /srv/shared/older.deb; newer/usr/bin/leasehold init")
-    machine.sh("sed -Ei '/^(without-quorum|spare):/d' /etc/leasehold/network.yaml")  # 0.1.0 has neither these keys nor init
     machine.sh("systemctl enable --now leasehold")
     assert wait_for(lambda: machine.try_("leasehold node list | grep -q serving") == 0), machine.log()
     address, process = lease(lab, "one"), processes(machine)

@@ -57,7 +57,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 192.168.5.0/24
-    conflict-detection: yes
     options:
       routers: 192.168.5.1
       domain-name-servers: [192.0.2.1, 192.0.2.2]
@@ -120,7 +119,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 192.168.5.0/24
-    conflict-detection: yes
     options:
       routers: 192.168.5.1
     pools:
@@ -132,7 +130,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 192.168.6.0/24
-    conflict-detection: yes
     options:
       routers: 192.168.6.1
 classes:
@@ -167,7 +164,6 @@ networks:
   lease-time: 10m
   subnets:
   - subnet: 10.7.0.0/24
-    conflict-detection: yes
     options:
       domain-name-servers: 10.7.0.1
     pools:
@@ -177,7 +173,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
-    conflict-detection: yes
     pools:
     - {range: 10.8.0.100-10.8.0.199}
 - name: ether4
@@ -185,7 +180,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.9.0.0/24
-    conflict-detection: yes
     pools:
     - {range: 10.9.0.100-10.9.0.199}
 === a pool goes on in the next one
@@ -333,7 +327,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
-    conflict-detection: yes
     options:
       routers: [10.7.0.1, 10.7.0.2]
       domain-name-servers: 10.7.0.53
@@ -345,7 +338,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
-    conflict-detection: yes
     options:
       routers: 10.8.0.1
       domain-name-servers: 10.8.0.1
@@ -381,7 +373,6 @@ networks:
   lease-time: 1h
   subnets:
   - subnet: 10.7.0.0/24
-    conflict-detection: yes
     options:
       routers: 10.7.0.1
     pools:
@@ -394,7 +385,6 @@ networks:
   lease-time: 1h
   subnets:
   - subnet: 10.8.0.0/24
-    conflict-detection: yes
     pools:
     - {range: 10.8.0.100-10.8.0.127, options: {routers: 10.8.0.1}}
     - {range: 10.8.0.128-10.8.0.199, options: {routers: 10.8.0.2}}
@@ -571,7 +561,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
-    conflict-detection: yes
     next-server: 10.7.0.1
     boot-file: pxelinux.0
     options:
@@ -583,7 +572,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
-    conflict-detection: yes
     boot-file: pxelinux.0
     options:
       routers: 10.8.0.1
@@ -847,7 +835,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
-    conflict-detection: yes
     options:
       routers: 10.7.0.1
       domain-name-servers: 10.7.0.1
@@ -858,7 +845,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
-    conflict-detection: yes
     options:
       routers: 10.8.0.1
       domain-name-servers: 10.7.0.1
@@ -1280,7 +1266,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
-    conflict-detection: yes
     options:
       domain-name-servers: 10.7.0.1
 - name: two
@@ -1288,7 +1273,6 @@ networks:
   lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
-    conflict-detection: yes
     options:
       domain-name-servers: 10.7.0.1
     reservations:

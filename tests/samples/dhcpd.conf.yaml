@@ -7,7 +7,6 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 192.0.2.0/24
-    conflict-detection: yes
     next-server: 192.0.2.5
     boot-file: pxelinux.0
     options:
@@ -22,11 +21,9 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 198.51.100.0/25
-    conflict-detection: yes
     pools:
     - {range: 198.51.100.9}
   - subnet: 198.51.100.128/25
-    conflict-detection: yes
     reservations:
     - {client-id: "0x01020a", address: 198.51.100.200, comment: id}
 classes:

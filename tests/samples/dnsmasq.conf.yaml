@@ -12,7 +12,6 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 192.168.5.0/24
-    conflict-detection: yes
     lease-time: 12h
     options:
       interface-mtu: 1400
@@ -26,7 +25,6 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 192.168.6.0/24
-    conflict-detection: yes
     lease-time: 1h
     reservations:
     - {client-id: "01:02:03", address: 192.168.6.22}

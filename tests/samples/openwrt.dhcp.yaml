@@ -10,7 +10,6 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 192.168.1.0/24
-    conflict-detection: yes
     lease-time: 12h
     options:
       ntp-servers: 192.168.1.5
@@ -27,7 +26,6 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 10.7.0.0/22
-    conflict-detection: yes
     lease-time: 1h
     options:
       routers: 10.7.0.254

@@ -7,7 +7,6 @@ networks:
   bootp: dynamic
   subnets:
   - subnet: 192.168.1.0/24
-    conflict-detection: yes
     lease-time: {default: 1h, min: 5m, max: 1d}
     next-server: 192.168.1.5
     options:
@@ -29,7 +28,6 @@ networks:
   bootp: dynamic
   subnets:
   - subnet: 10.20.0.0/22
-    conflict-detection: yes
     options:
       domain-name-servers: 10.20.0.1
     pools:

@@ -6,7 +6,6 @@ networks:
 - name: head-office
   subnets:
   - subnet: 10.20.0.0/24
-    conflict-detection: yes
     lease-time: 1w1d
     options:
       routers: 10.20.0.1
@@ -22,14 +21,12 @@ networks:
   bootp: dynamic
   subnets:
   - subnet: 10.20.1.0/24
-    conflict-detection: yes
     lease-time: infinite
     options:
       routers: 10.20.1.1
     pools:
     - {range: 10.20.1.10-10.20.1.200}
   - subnet: 10.20.2.0/24
-    conflict-detection: yes
     lease-time: 12h
     pools:
     - {range: 10.20.2.10-10.20.2.200}

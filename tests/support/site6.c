@@ -25,7 +25,7 @@ void site6_apply(struct one_node *o, const char *text)
 
     require(store_cluster_id(o->store) != 0 || one_node_apply(o, first) == OUTCOME_DONE);
     problems.n = 0;
-    if (settings_file_parse(bytes_of_text(text), &problems, &file) != 0) {
+    if (settings_file_parse_at(bytes_of_text(text), store_level(o->store), &problems, &file) != 0) {
         (void)fprintf(stderr, "%s\n", problem_format(&problems.list[0], "settings", line));
     }
     require(file != NULL);

@@ -17,6 +17,9 @@
     "another-dhcpv6-d"
 #define SITE6_NONE "\x00"
 
+/* For a test whose node has not signed on, or in which no leader tends the marked holds. */
+#define ONLY_RENEWALS "without-quorum: renew\n"
+
 /* Settings with a network lan: @more are further keys of its `ipv6`, each with a comma before. */
 #define SITE6_LAN(more)                                           \
     "lease-time: 1000s\nheadroom: 500s\nnetworks:\n- name: lan\n" \

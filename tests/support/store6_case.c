@@ -120,6 +120,7 @@ void v6_network(const char *keys)
     (void)snprintf(
         yaml,
         sizeof yaml,
+        "without-quorum: renew\n" /* no leader frees a closed hold */
         "classes: [{name: gold, match: {user-class: gold}}]\n"
         "networks: [{name: lan, probation: 100s, ipv6: {%s}}]\n",
         keys);

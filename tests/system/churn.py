@@ -30,7 +30,7 @@ networks:
     rapid-commit: yes
     lease-time: {default: 5s, min: 5s}
     headroom: 1s
-    subnets: [{subnet: 192.168.64.0/20, pools: [{range: 192.168.64.1-192.168.71.255}]}]
+    subnets: [{subnet: 192.168.64.0/20, conflict-detection: arp, pools: [{range: 192.168.64.1-192.168.71.255}]}]
 """
 
 

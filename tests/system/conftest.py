@@ -3,11 +3,12 @@
 There are two kinds of cluster:
 - The usual cluster is made by `leasehold setup` and `join`. Use it for a new test. The fixture `cluster` has the
   settings of the set-up. `serving(settings)` and `usual_lab()` apply a test's own settings as version 2, with the
-  set-up's `without-quorum`, `spare` and `headroom` unless the test sets them. So some addresses below the middle of
-  each pool are spares, and a released address stays held for a moment. Each node has one interface, and HTTPS.
+  set-up's `headroom` unless the test sets one. All defaults hold: some addresses below the middle of each pool are
+  spares, and a released address stays held for a moment. Each node has one interface, and HTTPS.
 - `offline_ca_lab()` and `serving_with_offline_ca(settings)` write `node.yaml` by hand, take certificates from
-  `leasehold pki`, and add nothing to the settings. Take them to change `node.yaml`, to run an older program, to cut the
-  peers' network apart from the LAN, or for a LAN without IPv4.
+  `leasehold pki`, and add `without-quorum: renew` unless the settings have that key at their top, or the lab
+  `has_defaults`. Take them to change `node.yaml`, to run an older program, to cut the peers' network apart from the LAN,
+  or for a LAN without IPv4.
 
 `lab.settle()` waits until the cluster has finished its own work. `start()` and `apply()` end with it, and `kill()` begins
 with it unless it is `at_once`.
@@ -217,9 +218,18 @@ def usual_lab(nodes=3, families="4"):
     return UsualLab(LEASEHOLD, nodes, families=families)
 
 
-def offline_ca_lab(nodes=3, leasehold=LEASEHOLD, **how):
+class RenewingLab(Lab):
+    """Without spare addresses and marked holds, a cluster is at rest sooner, and a test has every address of its pools."""
+
+    def completed(self, settings):
+        if re.search("^networks:", settings, re.M) and not re.search("^without-quorum:", settings, re.M):
+            return settings.removesuffix("\n") + "\nwithout-quorum: renew\n"
+        return settings
+
+
+def offline_ca_lab(nodes=3, leasehold=LEASEHOLD, has_defaults=False, **how):
     """The older kind: node.yaml by hand, certificates of `leasehold pki`, and a network of its own between the nodes."""
-    return Lab(leasehold, nodes, **how)
+    return (Lab if has_defaults else RenewingLab)(leasehold, nodes, **how)
 
 
 def agreed_settings(lab):

@@ -127,11 +127,12 @@ def test_the_page_activity_shows_removals_and_a_change_in_the_browser_has_the_na
 def test_changes_are_kept_longer_than_other_events_and_as_long_as_the_settings_say(lab):
     node = lab.nodes[1]
     changes = node.sql(AUDIT)
-    node.ctl("settings", "apply", write(lab, "short.yaml", SETTINGS + "events: {keep-for: 1s, keep-changes-for: 2y}\n"))
+    settings = lab.completed(SETTINGS)
+    node.ctl("settings", "apply", write(lab, "short.yaml", settings + "events: {keep-for: 1s, keep-changes-for: 2y}\n"))
     for each in lab.nodes.values():
         assert wait_for(lambda: each.sql("select count(*) from events where kind = 'bound'") == [(0,)])
         assert each.sql(AUDIT)[:len(changes)] == changes
-    node.ctl("settings", "apply", write(lab, "short.yaml", SETTINGS + "events: {keep-changes-for: 1s}\n"))
+    node.ctl("settings", "apply", write(lab, "short.yaml", settings + "events: {keep-changes-for: 1s}\n"))
     for each in lab.nodes.values():
         assert wait_for(lambda: len(each.sql(AUDIT)) <= 1)
     assert json.loads(node.ctl("verify", "--all-nodes", "--json"))["sound"]

@@ -35,7 +35,7 @@ networks:
 
 @pytest.fixture(scope="module")
 def lab():
-    with offline_ca_lab(nodes=1, families="46") as made:
+    with offline_ca_lab(nodes=1, families="46", has_defaults=True) as made:
         made.node = made.nodes[1]
         offer(made.node)
         made.start(SETTINGS + "# the first draft\n")

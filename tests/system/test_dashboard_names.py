@@ -29,7 +29,7 @@ networks:
 
 @pytest.fixture(scope="module")
 def lab():
-    with offline_ca_lab() as made:
+    with offline_ca_lab(has_defaults=True) as made:
         made.node = made.nodes[1]
         offer(made.node)
         made.start(SETTINGS)

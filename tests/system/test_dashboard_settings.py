@@ -33,7 +33,7 @@ networks:
 @pytest.fixture(scope="module")
 def lab():
     """One node with HTTPS and without settings."""
-    with offline_ca_lab(nodes=1) as made:
+    with offline_ca_lab(nodes=1, has_defaults=True) as made:
         node = made.nodes[1]
         offer(node)
         node.configure(made.nodes, "")
@@ -122,8 +122,6 @@ def test_an_empty_cluster_gets_its_first_network_by_one_form(lab, browser):
     assert in_force(lab)["source"] == """\
 networks:
   - name: lan
-    without-quorum: serve
-    spare: 5
     subnets:
       - subnet: 192.168.77.0/24
         pools:
@@ -276,12 +274,12 @@ def test_the_field_of_dns_names_takes_a_zone_or_no(lab, browser):
 
 
 def test_a_network_shows_the_ping_and_the_backup_that_it_has_from_the_top(lab, browser):
-    text = "conflict-detection: yes\ndelay-threshold: [{node: 2, value: 10s}]\n" + OFFICE
+    text = "conflict-detection: icmp\ndelay-threshold: [{node: 2, value: 10s}]\n" + OFFICE
     begin(lab, browser, text, "settings/guest?field=names")  # which opens More settings, or leaves it open
     for fold in "Delay thresholds", "Subnet 10.9.0.0/24":
         browser.press(fold)
     browser.sees("As usual: node 2: 10s.")
-    assert browser.field("Conflict detection").text.startswith("yes (as usual)")
+    assert browser.field("Conflict detection").text.startswith("icmp (as usual)")
 
 
 def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_whom_it_hits(lab, browser):
@@ -533,7 +531,7 @@ def test_the_defaults_of_the_schema_are_those_that_count(lab):
         return lab.nodes[1].sql("select document from setting")
     moments = {"renew-time": "50%", "rebind-time": "87.5%"}  # are stored only if the file has them
     least = {"networks": [{"name": "lan", "subnets": [{"subnet": "192.168.77.0/24", **moments}]}]}
-    least["conflict-detection"] = "arp"  # likewise, at the top
+    least["conflict-detection"] = "yes"  # likewise, at the top
     whole = filled(json.loads(ask_for_text(lab.nodes[1], "GET", "/v1/settings/schema")[2]), least)
     assert whole["networks"][0]["limits"]["declines"] and stored(whole) == stored(least)
 

@@ -84,7 +84,7 @@ def write_much(lab, number):
     path = os.path.join(lab.folder, "much.yaml")
     line = "# nothing of interest " * 100  # few lines, because each is compared with every stored version
     with open(path, "w") as f:
-        f.write(network() + f"# {number}\n" + f"{line[:-1]}\n" * 450)
+        f.write(lab.completed(network()) + f"# {number}\n" + f"{line[:-1]}\n" * 450)
     lab.nodes[1].ctl("settings", "apply", path, check=False)
 
 

@@ -30,8 +30,7 @@ def test_an_offline_ca_is_kept_and_then_given_up():
         for node in nodes.values():
             node.sh(f"cd /usr/local/bin; install {OLDER} leasehold;"
                     f"sed -i 's,leasehold serve <,env OLDER_LEVEL=5 leasehold serve --config {CONFIG} <,' systemctl")
-        run_printed(first, "leasehold init --nodes 192.168.1.2 --web yes;"
-                           "sed -i /without-quorum/d /etc/leasehold/network.yaml")  # level 5 lacks this key
+        run_printed(first, "leasehold init --nodes 192.168.1.2 --web yes")
         assert_serving({1: first})
         run_printed(first, "leasehold init --join 192.168.1.3")
         assert_serving(nodes)

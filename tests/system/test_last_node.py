@@ -88,7 +88,7 @@ def test_a_node_that_cannot_catch_up_after_its_start_leaves_dns_to_the_others(tm
         assert wait_for(lambda: ask(host, behind.address, f"printer.{ZONE}", seconds=0.1)) and equal_rows(lab)
         let_lead(lab, first)
         drop_above(lab, behind, 500)
-        (tmp_path / "large.yaml").write_text(network_with_names() + f"# {'large ' * 500}\n")
+        (tmp_path / "large.yaml").write_text(lab.completed(network_with_names()) + f"# {'large ' * 500}\n")
         first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
         behind.kill(at_once=True)
         behind.start()

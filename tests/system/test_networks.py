@@ -222,7 +222,7 @@ def test_a_new_network_is_offered_what_the_others_have_and_a_gap_is_named(lab, b
     node = lab.nodes[1]
     [(before,)] = node.sql("select source from settings where in_force")
     own = "options: {routers: [192.168.77.254], domain-name-servers: [192.168.77.254], domain-name: lab.example}"
-    text = SETTINGS.split("\n", 1)[1].replace("options: {routers: [192.168.77.254]}", f"{own}\n        conflict-detection: yes")
+    text = SETTINGS.split("\n", 1)[1].replace("options: {routers: [192.168.77.254]}", own)
     waits = "delay-threshold: [{node: 2, value: 10s}]"
     text = re.sub(r"(  - name: \w+\n)", rf"\1    {waits}\n", text).replace(", subnets: [", f", {waits}, subnets: [")
     apply_settings(lab, text)
@@ -241,7 +241,7 @@ def test_a_new_network_is_offered_what_the_others_have_and_a_gap_is_named(lab, b
         browser.press(words)
     browser.sees("is active")
     added = node.ctl("settings", "show").partition("name: vlan40")[2]
-    assert re.search(r"delay-threshold:.*node: 2.*value: 10s.*conflict-detection: \W?yes", added, re.S), added
+    assert re.search(r"delay-threshold:.*node: 2.*value: 10s", added, re.S), added
     client = RawClient(lab, lab.add_client("second", "02:00:00:00:40:02", "vlan40"))
     client.extra = [(55, bytes([3, 6, 15]))]
     options = client.obtain().options

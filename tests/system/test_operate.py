@@ -21,7 +21,7 @@ class Roles:
         thresholds = ", ".join(
             f"{{node: {n.number}, value: {'none' if n == self.answerer else '20s'}}}"
             for n in cluster.nodes.values())
-        self.network = network().replace(
+        self.network = "without-quorum: renew\n" + network().replace(
             network()[network().index("[{node: 1"):network().index("]") + 1], f"[{thresholds}]")
 
 

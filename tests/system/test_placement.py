@@ -150,7 +150,7 @@ def test_settings_with_another_subnet_are_judged_at_once(lab):
     assert wait_for(lambda: link_of(third)["misplaced"] and last_placement(third).startswith("misplaced"))  # takes a second
     path = os.path.join(lab.folder, "wider.yaml")
     with open(path, "w") as f:
-        f.write(NETWORK.replace("    subnets:\n", "    subnets:\n      - subnet: 172.30.0.0/24\n", 1))
+        f.write(lab.completed(NETWORK.replace("    subnets:\n", "    subnets:\n      - subnet: 172.30.0.0/24\n", 1)))
     third.ctl("settings", "apply", path)
     assert wait_for(lambda: not link_of(third)["relays_only"])
     assert wait_for(lambda: last_placement(third).startswith("in-place network=lan interface=lan0 node=3"))
@@ -188,7 +188,7 @@ def test_a_link_to_a_network_that_settings_lack_is_told(lab):
 
     def apply(text):
         with open(path, "w") as f:
-            f.write(text)
+            f.write(lab.completed(text))
         first.ctl("settings", "apply", path)
     apply(NETWORK.replace("name: lan", "name: lobby"))
     assert wait_for(lambda: "event=link-misplaced network=lan interface=lan0 node=1 address=192.168.77.1 "

@@ -8,7 +8,7 @@ from rawclient import ACK, RawClient
 from rush import FIXED, SETTINGS, SUBNET, Router, counted
 from squatters import add_proxy, offer_of, squat
 
-cluster = serving("conflict-detection: yes\nspare: 0\n" + SETTINGS)
+cluster = serving("spare: 0\n" + SETTINGS)
 
 
 @pytest.fixture(scope="module")

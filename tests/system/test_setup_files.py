@@ -87,12 +87,7 @@ def convert(folder, kind, files, *flags):
     done = subprocess.run([LEASEHOLD, "import", kind, "--json", "--socket", "none", *flags, *files], cwd=folder,
                           capture_output=True, text=True)
     settings = json.loads(done.stdout)["settings"]
-    return settings.replace("spare: 5\n", "spare: 5\npair-serves-alone: yes\n", 1), done.stderr  # only the set-up offers that key
-
-
-def unpinged(settings):
-    """The set-up says the ping once at the top, and the command in each subnet."""
-    return re.sub(r"(?m)^ *conflict-detection: yes\n", "", settings)
+    return "pair-serves-alone: yes\n" + settings, done.stderr  # only the set-up offers that key
 
 
 @pytest.mark.parametrize(("kind", "files", "parts"), SETS, ids=[",".join(files) for _, files, _ in SETS])
@@ -101,9 +96,7 @@ def test_the_page_and_the_command_make_the_same_of_files_in_any_order(page, tmp_
     printed = [convert(tmp_path, kind, order) for order in orders]
     shown = [page.step("review", files=uploads(order)) for order in orders]
     settings = printed[0][0]
-    on_page = shown[0]["settings"]
-    assert [one for one, _ in printed] + [one["settings"] for one in shown] == [settings] * len(orders) + [on_page] * len(orders)
-    assert on_page == settings or ("\nconflict-detection: yes\n" in on_page and unpinged(on_page) == unpinged(settings))
+    assert [one for one, _ in printed] + [one["settings"] for one in shown] == [settings] * 2 * len(orders)
     assert all(part in settings for part in parts), settings
     assert sorted(re.findall(r"(?m)^\S+:\d+: .*", printed[0][1])) == sorted(re.findall(r"(?m)^\S+:\d+: .*", printed[-1][1]))
     assert not re.search(r" --[a-z]", json.dumps({**shown[0], "settings": ""}))
@@ -181,11 +174,11 @@ def test_a_russian_comment_is_the_same_in_every_encoding(page, tmp_path):
     for content in export, export.encode("utf-16"), export.encode("cp1251"), escaped:
         settings, report = convert(tmp_path, "rsc", {"a.rsc": content})
         assert "Принтер 2" in settings
-        assert unpinged(page.step("review", files=uploads({"a.rsc": content}))["settings"]) == settings
+        assert page.step("review", files=uploads({"a.rsc": content}))["settings"] == settings
     assert 'read as windows-1251, like "Принтер 2"; --charset' in report and 'koi8-r gives "оПХМРЕП 2"' in report
     koi = {"a.rsc": export.encode("koi8-r")}
     assert convert(tmp_path, "rsc", koi, "--charset", "koi8-r")[0] == settings
-    assert unpinged(page.step("review", files=uploads(koi), charset="koi8-r")["settings"]) == settings
+    assert page.step("review", files=uploads(koi), charset="koi8-r")["settings"] == settings
     assert "Größe" in convert(tmp_path, "rsc", {"a.rsc": export.replace("Принтер", "Größe").encode("cp1252")})[0]
 
 

@@ -229,7 +229,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
     assert address.startswith("192.168.20.") and rest == ["192.168.20.1", "9.9.9.9", 12 * 3600]
     settings = host.sh("leasehold settings show")
     assert all(comment in settings for comment in ("Бухгалтерия", "Принтер на складе", "Ноутбук директора"))
-    assert "pair-serves-alone" not in settings and "spare: 10\nheadroom: 16h\n" in settings
+    assert "pair-serves-alone" not in settings and settings.startswith("headroom: 16h\n")
 
 
 def values(host):

@@ -41,7 +41,7 @@ def test_nodes_on_64_mb_serve_while_they_write_40_mb_to_their_logs(lab):
     away.kill()
     for number in range(450):  # entries of 90 kB
         line = f"# settings number {number:06} " * 120  # few lines, because each is compared with every stored version
-        status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings", network() + f"{line[:-1]}\n" * 30)
+        status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings", lab.completed(network()) + f"{line[:-1]}\n" * 30)
         assert status == 200, said
         assert size_of(*lab.nodes.values()) <= DIRECTORY_MAX
     assert glob.glob(f"{data_of(lab.nodes[1])}/raft/snapshot-*"), "so few entries cause a snapshot only by their size"

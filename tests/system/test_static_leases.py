@@ -222,4 +222,5 @@ def test_after_an_upgrade_from_0_6_0():
             owner.sees("Clients keep their addresses")
             owner.click("Finish the upgrade")
             assert wait_for(lambda: status(place.nodes[2])["feature_level"] == HIGHEST)
+            owner.click("Close")
             do_the_jobs(owner, place, "Blocked")

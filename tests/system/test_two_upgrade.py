@@ -1,6 +1,6 @@
 """Rolling upgrades of clusters at an old feature level: two nodes answer every client, as three do.
 
-The older nodes run the program of LEASEHOLD_OLDER at feature level 6 to 8. With -s the tests print the longest wait.
+The older nodes run the program of LEASEHOLD_OLDER at feature level 6 to 10. With -s the tests print the longest wait.
 """
 import json
 import re
@@ -18,6 +18,7 @@ from versions import HIGHEST, OLDER, restart
 
 RENEW = network(headroom="16h")
 SERVE = "without-quorum: serve\n" + RENEW
+PRINTER = "02:00:00:00:00:99"
 
 
 def metric(node, name):
@@ -187,6 +188,33 @@ def test_a_cluster_from_the_set_up_of_0_7_is_upgraded_under_load(nodes, tmp_path
         no_crash(lab)
 
 
+def test_a_pair_keeps_the_defaults_of_0_9_until_the_upgrade_is_finished():
+    """Its settings have none of the keys, but for one network, whose values stay."""
+    settings = network() + ("  - {name: far, without-quorum: renew,\n"
+                            "     subnets: [{subnet: 10.9.0.0/24, conflict-detection: arp,\n"
+                            "                pools: [{range: 10.9.0.10-10.9.0.99}]}]}\n")
+    with offline_ca_lab(nodes=2, has_defaults=True) as lab:
+        first, second = lab.nodes.values()
+        for node in first, second:
+            node.program, node.environment["OLDER_LEVEL"] = OLDER, "10"
+        lab.start(settings)
+        restart(lab, first, LEASEHOLD)
+        apply_settings(lab, settings + "# an edit on the new node\n")
+        assert [node.status()["holds"]["renew"] for node in (first, second)] == [["lan", "far"]] * 2
+        restart(lab, second, LEASEHOLD)
+        first.wait_until(lambda status: status.get("feature_level_possible") == HIGHEST)
+        note = json.loads(first.ctl("upgrade", "finish", "--json"))["note"]
+        assert re.findall("`(.*?)`", note) == ["without-quorum: renew", "conflict-detection: arp"]
+        assert "note" not in json.loads(second.ctl("upgrade", "finish", "--json"))
+        assert first.sql("select max(version) from settings") == [(3,)] and second.status()["holds"]["renew"] == ["far"]
+        first.kill()
+        second.wait_until(lambda status: status.get("outage", {}).get("serves"))
+        printer = RawClient(lab, lab.add_client("printer", PRINTER), mac=bytes.fromhex(PRINTER.replace(":", "")))
+        assert printer.obtain().yiaddr == "192.168.77.9"
+        printer.close()
+        no_crash(lab, killed=(1,))
+
+
 def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
     with offline_ca_lab(nodes=2) as lab:
         pool = "networks: [{name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.100-192.168.77.200}]}]}]\n"
@@ -198,7 +226,7 @@ def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
             assert lab.nodes[1].ctl("status", "--check").startswith("OK")
 
 
-def test_a_network_without_the_key_is_not_shown_as_served():
+def test_a_network_that_only_renews_is_not_shown_as_served():
     with offline_ca_lab(nodes=2) as lab:
         dead, survivor = lab.nodes.values()
         lab.start(RENEW + "  - {name: far, without-quorum: serve,\n"

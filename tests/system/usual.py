@@ -67,9 +67,6 @@ class UsualLab(Lab):
         missing = "".join(key + value for key, value in lines if not re.search(f"^{key}:", settings, re.M))
         return settings.removesuffix("\n") + "\n" + missing
 
-    def apply(self, settings, by=1):
-        super().apply(self.completed(settings), by)
-
     def start(self, settings=None):
         """Makes the cluster, and waits until it is at rest. @settings become the second version, if a test needs its own."""
         first, *others = self.nodes.values()

@@ -516,7 +516,6 @@ static void note_wide_ifs(struct dhcpd_import *in)
 
 static void resolve_ipv4(struct dhcpd_import *in, struct dhcpd_statement *file)
 {
-    in->plan->pings_first = true;
     dhcpd_resolve_known(in);
     plan_distribute_hosts(in->plan, in->hosts, in->is_known_used);
     dhcpd_add_listed(in);

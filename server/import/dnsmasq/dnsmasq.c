@@ -453,7 +453,6 @@ int import_dnsmasq_lines(
     struct dnsmasq_import in = { .plan = p, .options = options };
 
     p->last_host_wins = true;
-    p->pings_first = true;
     drop_lines_with_too_many_tags(p, &lines);
     in.lines = lines;
     find_keys(&in, lines);

@@ -85,10 +85,6 @@ static void note_hook(struct kea_import *in, struct tree *hook)
     };
     const struct plan_unread *k = known;
 
-    if (strstr(library_of(hook), "ping_check") != NULL) {
-        in->plan->pings_first =
-            !tree_text_is(tree_child(hook, "parameters"), "enable-ping-check", "false");
-    }
     if (strstr(library_of(hook), "lease_query") != NULL && take_requesters(in, hook)) {
         return;
     }

@@ -381,16 +381,6 @@ void plan_exclude_all_reserved(struct plan *p)
     }
 }
 
-void plan_finalize_probes(struct plan *p)
-{
-    if (!p->pings_first || p->networks == NULL || p->networks->next == NULL) {
-        return;
-    }
-    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
-        n->conflict_detection = n->conflict_detection == NULL ? "yes" : n->conflict_detection;
-    }
-}
-
 void plan_set_authoritative(struct plan *p, const char *authoritative)
 {
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {

@@ -313,15 +313,13 @@ struct plan {
     struct plan_name *member_classes; /* those that global hosts name in place of a list of MACs */
     bool tests_elsewhere;             /* a condition has plan_match_elsewhere() */
     struct plan_reservation *loose;   /* outside the file's subnets: for existing networks */
-    bool pings_first;                 /* the old server pings an address before it offers it */
     bool has_top_keys;                /* what holds for all networks stands at the top */
     /* has_silent: a server in the file is disabled or only relays. has_serving: a server assigns
      * addresses. */
     bool has_silent, has_serving;
     bool last_host_wins;    /* of two hosts for one client, the old server uses the last */
-    bool serves_alone;      /* the settings get `without-quorum: serve` */
-    bool pair_serves_alone; /* and that key too */
-    bool may_be_pair;       /* see settings_write_quorum_keys() */
+    bool pair_serves_alone; /* the settings get that key */
+    bool may_be_pair;       /* see settings_write_pair_keys() */
     struct plan_lease *leases, *last_lease;
     unsigned n_leases;
     struct plan_name *server_duids; /* colon-separated hex: the old server's, then its partners' */
@@ -614,10 +612,6 @@ void plan_prune_classes(struct plan *p);
 
 /* Sets `authoritative` in every network that does not set it itself. */
 void plan_set_authoritative(struct plan *p, const char *authoritative);
-
-/* Keeps the old server's conflict detection if there are several networks: some are then likely to
- * be relayed, where our default checks nothing. */
-void plan_finalize_probes(struct plan *p);
 
 /* --- strings --- */
 

@@ -213,16 +213,10 @@ static void write_reservations(struct yaml_out *y, struct plan_reservation *list
     (void)plan_reversed(list);
 }
 
-/* Returns the `conflict-detection` that stands at the top, for later networks too, or NULL. */
-static const char *detection_at_top(const struct plan *p)
+/* Returns the `conflict-detection` of the subnets of @n, or NULL for the default. */
+static const char *detection_of(const struct plan_network *n)
 {
-    return p->pings_first && p->has_top_keys ? "yes" : NULL;
-}
-
-static bool is_as_at_top(const struct plan *p, const struct plan_network *n)
-{
-    return detection_at_top(p) != NULL && n->conflict_detection != NULL &&
-           strcmp(n->conflict_detection, detection_at_top(p)) == 0;
+    return n->conflict_detection != NULL && strcmp(n->conflict_detection, "no") == 0 ? "no" : NULL;
 }
 
 static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *conflict_detection)
@@ -357,7 +351,7 @@ static void write_network(struct yaml_out *y, const struct plan *p, const struct
         yaml_out_text(y, "subnets");
         yaml_out_list(y, YAML_OUT_BLOCK);
         for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-            write_subnet(y, s, is_as_at_top(p, n) ? NULL : n->conflict_detection);
+            write_subnet(y, s, detection_of(n));
         }
         yaml_out_list_end(y);
     }
@@ -453,10 +447,7 @@ static void write_definitions(struct yaml_out *y, const struct plan *p)
 static void write_plan(struct yaml_out *y, const struct plan *p)
 {
     yaml_out_map(y, YAML_OUT_BLOCK);
-    if (p->serves_alone) {
-        settings_write_quorum_keys(y, p->may_be_pair, p->pair_serves_alone);
-    }
-    yaml_out_switch(y, "conflict-detection", detection_at_top(p));
+    settings_write_pair_keys(y, p->may_be_pair, p->pair_serves_alone);
     write_duids(y, p);
     write_leasequery(y, p);
     plan_write_named(y, p);

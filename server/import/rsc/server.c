@@ -146,7 +146,6 @@ static void take_params(
     const struct bytes *probe = rsc_value(c, "conflict-detection");
     bool is_unprobed = probe != NULL && bytes_equal(*probe, bytes_of_text("no"));
     const char *known_by = rsc_text(in, c, "dynamic-lease-identifiers");
-    bool is_relayed = !ip4_is_any(rsc_relay_of(in, c));
 
     if (known_by != NULL && strstr(known_by, "opt-82") != NULL) {
         plan_note(
@@ -160,7 +159,7 @@ static void take_params(
     network->match_client_id =
         known_by != NULL && strstr(known_by, "client-id") == NULL ? "no" : NULL;
     network->always_broadcast = rsc_is_yes(c, "always-broadcast") ? "yes" : NULL;
-    network->conflict_detection = is_unprobed ? "no" : is_relayed ? "yes" : NULL;
+    network->conflict_detection = is_unprobed ? "no" : NULL;
     network->bootp = rsc_text(in, c, "bootp-support");
     network->bootp_lease_time = bootp_lease_time(in, c);
 }
@@ -274,10 +273,11 @@ void rsc_note_probes(struct rsc_import *in)
     for (const struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
         if (n->subnets != NULL) {
             n_networks++;
-            is_probed = is_probed || n->conflict_detection == NULL ||
-                        strcmp(n->conflict_detection, "yes") == 0;
-            is_relayed = is_relayed || (n->conflict_detection != NULL && n->interface == NULL);
+            is_probed = is_probed || n->conflict_detection == NULL;
         }
+    }
+    for (const struct rsc_record *s = in->servers; s != NULL; s = s->next) {
+        is_relayed |= s->network != NULL && !ip4_is_any(rsc_relay_of(in, &s->command));
     }
     if (is_probed && (is_relayed || n_networks > 1)) {
         plan_note(
@@ -319,7 +319,6 @@ static void take_server(
         return;
     }
     in->plan->has_serving = true;
-    in->plan->pings_first = true;
     if (network == NULL) {
         return;
     }

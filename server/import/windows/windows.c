@@ -73,15 +73,11 @@ static struct plan_network *network_of(struct windows_import *in, struct tree *n
 static void take_params(struct windows_import *in, const struct windows_scope *scope)
 {
     const char *type = tree_text(scope->node, "Type");
-    const char *attempts = tree_text(in->server, "ConflictDetectionAttempts");
     const char *delay = tree_text(scope->node, "Delay");
     uint64_t lease = DEFAULT_S;
 
     if (type != NULL && strcasecmp(type, "Dhcp") != 0) {
         scope->network->bootp = "dynamic";
-    }
-    if (attempts != NULL && strcmp(attempts, "0") != 0) {
-        scope->network->conflict_detection = "yes";
     }
     if (delay != NULL && strcmp(delay, "0") != 0) {
         plan_note(

@@ -376,7 +376,7 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "NODE",
         .request = REQUEST(declare_node_off),
         .done = "declared off",
-        .more = "With without-quorum: serve, released addresses stay held while a server is "
+        .more = "Released addresses stay held while a server is "
                 "unreachable, because it may be serving alone. This ends that an hour later, when "
                 "its last leases have run out. It lasts until the node starts again, and also "
                 "works for a removed node. A node that was stopped cleanly does not need it.\n\n"
@@ -399,7 +399,7 @@ const struct ctl_command ctl_commands[] = {
         .done = "the cluster is at feature level {version}",
         .more = "Raises the feature level to the highest that all members support. Before this, "
                 "you can go back to the previous version on each node; after it, the cluster "
-                "refuses that version. If a node does not support a higher level yet, the "
+                "refuses that version. The settings get the defaults of the new version, and the command says what that changes. If a node does not support a higher level yet, the "
                 "command names it. leasehold status shows the level, and whether a higher one "
                 "is possible.",
         .options = OPTIONS(API, OPT(JSON)),

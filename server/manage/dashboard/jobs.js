@@ -3,12 +3,13 @@
 
 import { addNode } from "./add_node.js";
 import { ask, may, mayChange } from "./ask.js";
-import { at, button } from "./dom.js";
+import { at, button, h } from "./dom.js";
 import { nodeName, nodeTitle } from "./nodes.js";
 import { awaitedNodes, off, offBefore } from "./off.js";
 import { askToRecover, endRecovery } from "./recovery.js";
 import { state } from "./state.js";
-import { act, propose } from "./tell.js";
+import { ASKS, act, explain, propose } from "./tell.js";
+import { prose } from "./words.js";
 
 /**
  * @typedef {object} Member
@@ -162,14 +163,18 @@ const finishUpgrade = {
     title: "Finish the upgrade",
     says: [
       "Clients keep their addresses, and are served throughout.",
-      "This turns on the functions of the new version. Afterwards, no node can go back to an "
-        + "older one.",
+      "This turns on the functions and the defaults of the new version. Afterwards, no node can go "
+        + "back to an older one.",
     ],
     verb: "Finish the upgrade",
     isGrave: true,
     async act() {
-      await ask("/v1/upgrade:finish", { method: "POST" });
-      return { told: "The upgrade is finished." };
+      const { note } = await ask("/v1/upgrade:finish", { method: "POST" });
+      if (!note) {
+        return { told: "The upgrade is finished." };
+      }
+      explain("The upgrade is finished", h("p", {}, prose(note)));
+      return ASKS;
     },
   }),
 };

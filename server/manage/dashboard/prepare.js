@@ -6,9 +6,7 @@ import { at, button, h } from "./dom.js";
 import { draft } from "./draft.js";
 import { failoverOfNewNetwork } from "./failover.js";
 import { add, asked, listOf } from "./form.js";
-import { keysOfNewNetwork } from "./quorum.js";
 import { overlap, subnetsOf } from "./review.js";
-import { state } from "./state.js";
 import { usualOption } from "./suggest.js";
 import { propose } from "./tell.js";
 import { prose } from "./words.js";
@@ -70,9 +68,8 @@ export async function addNetwork(schema, query = {}) {
     verb: "Add to the draft",
     act({ title, subnet: prefix, range, router, ...more }) {
       const told = [["routers", router], ...shared.map((o) => [o.option, more[o.name]])].filter(([, v]) => v).map(([key, v]) => [key, key === "domain-name" ? v : v.split(/[\s,]+/)]);
-      const failover = failoverOfNewNetwork(draft.text);
-      return add(["networks", listOf(parse(draft.text).value?.networks).length], { name: title, ...keysOfNewNetwork(draft.text, state.status), ...failover.network,
-        subnets: [{ subnet: prefix, ...failover.subnet, ...(range && { pools: [{ range }] }), ...(told.length && { options: Object.fromEntries(told) }) }] }, draft.base);
+      return add(["networks", listOf(parse(draft.text).value?.networks).length], { name: title, ...failoverOfNewNetwork(draft.text),
+        subnets: [{ subnet: prefix, ...(range && { pools: [{ range }] }), ...(told.length && { options: Object.fromEntries(told) }) }] }, draft.base);
     },
   });
   const prefix = query.subnet ?? query.relay?.replace(/\d+$/, "0/24");

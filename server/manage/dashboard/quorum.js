@@ -7,8 +7,6 @@ import { PAIR_KEY, PAIR_PRICE } from "./pair.js";
 import { count, exact, listed, plural, span } from "./words.js";
 import { parse, set } from "./yaml.js";
 
-const KEYS = { "without-quorum": "serve", spare: "5" };
-const KEYS_OF_PAIR = { ...KEYS, spare: "10", headroom: "16h" }; // unless it serves alone
 const LISTED = 6;
 const MINUTE = "2000-01-01T00:00".length; // of a time; its seconds would redraw the page
 
@@ -25,39 +23,17 @@ const MINUTE = "2000-01-01T00:00".length; // of a time; its seconds would redraw
  */
 
 /**
- * Returns the keys for serving without quorum that the top of the settings lacks.
- * @param {Record<string, unknown>} top
- * @param {Status} status
- */
-function missingKeys(top, { members }) {
-  const isPair = members.filter((m) => m.role === "voter").length === 2;
-  const keys = isPair && top[PAIR_KEY] !== "yes" ? KEYS_OF_PAIR : KEYS;
-  return Object.entries(keys).filter(([key]) => !top[key]);
-}
-
-/**
- * Returns the keys that a new network gets, unless the top of the settings decides for it.
+ * Returns the settings with `without-quorum: serve` for all networks. A pair that does not serve
+ * alone also gets the headroom for a night.
  * @param {string} settings
  * @param {Status} status
  */
-export function keysOfNewNetwork(settings, status) {
-  const top = parse(settings).value ?? {};
-  if (top["without-quorum"]) {
-    return {};
-  }
-  return Object.fromEntries(missingKeys(top, status));
-}
-
-/**
- * Returns the settings with `without-quorum: serve` for all networks, and the keys that it needs.
- * @param {string} settings
- * @param {Status} status
- */
-export function servingWithoutQuorum(settings, status) {
+export function servingWithoutQuorum(settings, { members }) {
   const top = parse(settings).value;
   let text = set(settings, ["without-quorum"], "serve");
-  for (const [key, value] of missingKeys(top, status)) {
-    text = set(text, [key], value);
+  const isPair = members.filter((m) => m.role === "voter").length === 2;
+  if (isPair && top[PAIR_KEY] !== "yes" && !top.headroom) {
+    text = set(text, ["headroom"], "16h");
   }
   for (const [i, network] of (top.networks ?? []).entries()) {
     if (network["without-quorum"] === "renew") {

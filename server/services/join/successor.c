@@ -47,7 +47,8 @@ static void propose(struct joining *j, const struct join_record *r, struct bytes
                          .author = bytes_of_text(r->author) },
     };
 
-    if (problems != NULL && settings_file_parse(text, problems, &file) == 0) {
+    if (problems != NULL &&
+        settings_file_parse_at(text, store_level(j->store), problems, &file) == 0) {
         settings_file_put(file, text, &c.put_settings);
         (void)replica_propose(j->replica, &j->proposal, &c, PROPOSE_MS);
     }

@@ -313,7 +313,7 @@ TEST(rule_139_shrink_takes_nothing_away_on_a_node_that_has_started_since)
 
 static struct last_reply6 obtain_and_lose_the_majority(void)
 {
-    site6_apply(&node, SITE6_LAN(""));
+    site6_apply(&node, ONLY_RENEWALS SITE6_LAN(""));
     node.view.knows_holds = true;
 
     const struct last_reply6 h = site6_obtain(&node, 1);

@@ -80,6 +80,7 @@ TEST(a_request_to_a_full_pool_is_not_taken_over_when_an_address_comes_free)
 {
     site6_apply(
         &node,
+        ONLY_RENEWALS
         "networks:\n- name: lan\n  delay-threshold: [{node: 1, value: 5s}]\n"
         "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::7-fd00:1::7'}]}]}\n");
     assert_int_equal(site6_exchange(&node, MSG6(REQUEST, 1, .na = "")), 1);

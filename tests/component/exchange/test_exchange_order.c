@@ -102,7 +102,7 @@ static bool renews_alone_after(struct client_message6 message, int64_t ms)
 
 TEST(rule_145_alone_a_node_renews_no_lease_that_a_command_on_its_way_may_end)
 {
-    site6_apply(&node, SITE6_LAN(""));
+    site6_apply(&node, ONLY_RENEWALS SITE6_LAN(""));
     (void)site6_exchange(&node, MSG6(REQUEST, 1, .na = "fd00:1::77"));
     assert_false(renews_alone_after(MSG6(RELEASE, 1, .na = "fd00:1::77"), EXCHANGE_TIMEOUT_MS));
     assert_false(renews_alone_after(MSG6(DECLINE, 1, .na = "fd00:1::77"), EXCHANGE_TIMEOUT_MS));
@@ -112,7 +112,7 @@ TEST(rule_145_alone_a_node_renews_no_lease_that_a_command_on_its_way_may_end)
 /* Another node may have known the lease, and proposed the RELEASE. */
 TEST(rule_145_that_holds_for_a_client_that_the_node_did_not_know_then)
 {
-    site6_apply(&node, SITE6_LAN(""));
+    site6_apply(&node, ONLY_RENEWALS SITE6_LAN(""));
     assert_false(renews_alone_after(MSG6(RELEASE, 1, .na = "fd00:1::77"), EXCHANGE_TIMEOUT_MS));
     assert_true(renews_alone_after(MSG6(RELEASE, 2, .na = "fd00:1::78"), EXCHANGE_TIMEOUT_MS + 1));
 }

@@ -356,7 +356,7 @@ TEST(the_marks_stay_while_a_loan_of_a_crashed_run_may_last)
 {
     const struct ip4 address = obtain(1);
 
-    site6_apply(&node, SETTINGS("", ""));
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
     crash_second(2);
     (void)tend(ALL_VOUCH);
     assert_int_equal(machine_row(address)->hold, HOLD_OPEN);

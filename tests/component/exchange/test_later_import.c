@@ -106,7 +106,7 @@ TEST(two_clients_swap_their_addresses)
 
 TEST(under_renew_the_address_changes_hands_at_once_and_only_once)
 {
-    site6_apply(&node, SETTINGS("", ""));
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
     import(lease_of(1, first));
 
     const struct command two = replacing(lease_of(2, first));
@@ -157,7 +157,7 @@ TEST(a_loan_that_is_recorded_late_keeps_the_address)
 
 TEST(after_a_recovery_any_lease_may_have_been_renewed)
 {
-    site6_apply(&node, SETTINGS("", ""));
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
     import(lease_of(1, first));
     assert_int_equal(recluster_survivor(node.store, &(struct recluster_survivor){ .node = 1 }), 0);
     assert_int_equal(one_node_restart(&node), 0);

@@ -11,11 +11,12 @@
 #define A   "2001:db8:a:"
 #define B   "2001:db8:b:"
 #define ULA "fd00:1::100"
-#define SITE(subnet, more)                                                                        \
-    "lease-time: 1d\nheadroom: 1d\nprefixes: [{name: isp, length: 56}]\nnetworks:\n- name: lan\n" \
-    "  ipv6: {subnets: [{subnet: " subnet ", range: '::100'},"                                    \
-    " {subnet: 'fd00:1::/64', range: '::100'}],"                                                  \
-    " delegation: [{prefix: 'isp:80::/60', length: 60}]" more "}\n"
+#define SITE(subnet, more)                                                        \
+    ONLY_RENEWALS "lease-time: 1d\nheadroom: 1d\nprefixes: [{name: isp, length: " \
+                  "56}]\nnetworks:\n- name: lan\n"                                \
+                  "  ipv6: {subnets: [{subnet: " subnet ", range: '::100'},"      \
+                  " {subnet: 'fd00:1::/64', range: '::100'}],"                    \
+                  " delegation: [{prefix: 'isp:80::/60', length: 60}]" more "}\n"
 #define HOME(more) SITE("isp", more)
 
 static void set(const char *value, uint32_t former_valid_s)

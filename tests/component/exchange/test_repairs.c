@@ -122,7 +122,7 @@ static unsigned n_reused_after(uint8_t n)
     struct last_reply6 last6 = { .has_na = false };
     struct ip4 last = IP4_ANY;
 
-    site6_apply(&node, POOLS(""));
+    site6_apply(&node, POOLS(ONLY_RENEWALS));
     (void)tend(ALL_VOUCH); /* closes the spare addresses */
     for (uint8_t client = 1; client <= n; client++) {
         last = obtain(client);

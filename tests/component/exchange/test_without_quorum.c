@@ -63,7 +63,7 @@ TEST(a_node_whose_partner_stops_does_not_wait_for_the_log)
 
 TEST(a_renewal_without_quorum_is_recorded_under_renew_too)
 {
-    site6_apply(&node, SETTINGS("", ""));
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
 
     const struct ip4 address = obtain(1);
 
@@ -311,7 +311,7 @@ TEST(a_short_pool_gives_up_its_oldest_ended_leases)
 
 TEST(a_lease_from_before_serve_is_marked_and_keeps_its_whole_hold)
 {
-    site6_apply(&node, SETTINGS("", ""));
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
 
     const struct ip4 address = obtain(1);
 
@@ -328,7 +328,7 @@ TEST(back_under_renew_the_marks_go_when_all_have_vouched)
 {
     const struct ip4 address = obtain(1);
 
-    site6_apply(&node, SETTINGS("", ""));
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
     (void)tend(SOME_SILENT);
     assert_int_equal(machine_row(obtain(1))->hold, HOLD_OPEN);
     (void)tend(ALL_VOUCH);

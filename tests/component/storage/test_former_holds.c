@@ -17,6 +17,7 @@
 enum { LONG_S = 100000, SHORT_S = 30 };
 
 static const char settings[] =
+    "without-quorum: renew\n"
     "networks:\n"
     "  - name: lan\n"
     "    probation: 10s\n"

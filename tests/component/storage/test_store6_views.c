@@ -18,7 +18,7 @@
 #define P             "2001:db8:8000:100::/56"
 #define DUID          "00020000000900000001"
 #define MAC           "02:00:00:00:00:01"
-#define NETWORK(keys) "networks: [{name: lan, " IPV4 ", ipv6: {" keys "}}]\n"
+#define NETWORK(keys) "without-quorum: renew\nnetworks: [{name: lan, " IPV4 ", ipv6: {" keys "}}]\n"
 
 /* One machine with an address of each family and a prefix, and another one that has left. */
 static int set_up(void **state)
@@ -94,7 +94,7 @@ TEST(a_lease_outlasts_its_pool_in_the_settings)
     v6_settings(NETWORK(LAN));
     assert_string_equal(v6_query("SELECT prefix, network FROM routes6"), P "|lan");
     assert_int_equal(v6_bind(IA(1, .iaid = 7), P), OUTCOME_UNAVAILABLE);
-    v6_settings("networks: [{name: other, ipv6: {" POOL "}}]");
+    v6_settings("without-quorum: renew\nnetworks: [{name: other, ipv6: {" POOL "}}]");
     assert_int_equal(v6_bind(IA(3), P), OUTCOME_TAKEN);
     assert_string_equal(v6_query("SELECT network FROM leases6"), "other;NULL");
     v6_wait(1200);

@@ -27,7 +27,7 @@ static int set_up(void **state)
 {
     int r = v6_set_up(state);
 
-    v6_settings("networks:\n"
+    v6_settings("without-quorum: renew\nnetworks:\n"
                 "- name: lan\n"
                 "  subnets: [{subnet: 10.1.0.0/24, pools: [{range: 10.1.0.10-10.1.0.20}]}]\n"
                 "  ipv6: {delegation: [{prefix: \"2001:db8:8000::/48\", length: 56}]}\n");
@@ -278,7 +278,8 @@ static void recover(const char *max)
     (void)snprintf(
         settings,
         sizeof settings,
-        "lease-time: {default: 10m, max: %s}\nheadroom: 1h\nnetworks:\n- name: lan\n"
+        "without-quorum: renew\nlease-time: {default: 10m, max: %s}\nheadroom: 1h\nnetworks:\n- "
+        "name: lan\n"
         "  subnets: [{subnet: 10.1.0.0/24, pools: [{range: 10.1.0.10-10.1.0.20}]}]\n"
         "  ipv6: {delegation: [{prefix: \"2001:db8:8000::/48\", length: 56}]}\n",
         max);

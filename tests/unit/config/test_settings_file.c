@@ -5,7 +5,9 @@
 #include "base/own.h"
 #include "proto/command.h"
 #include "proto/dhcp/option.h"
+#include "proto/level.h"
 #include "proto/settings_codec.h"
+#include "server/config/settings_defaults.h"
 #include "server/config/settings_file.h"
 #include "support/test.h"
 
@@ -711,18 +713,81 @@ TEST(a_virtual_ip_at_the_top_needs_a_network_that_has_no_other)
     assert_non_null(strstr(told(), "its network has another one"));
 }
 
-TEST(only_a_network_that_serves_without_quorum_has_spare_addresses)
+#define THREE_NETWORKS                                                                        \
+    "networks:\n"                                                                             \
+    "- {name: a, subnets: [{subnet: 10.0.1.0/24}]}\n"                                         \
+    "- {name: b, subnets: [{subnet: 10.0.2.0/24}], without-quorum: serve}\n"                  \
+    "- {name: c, subnets: [{subnet: 10.0.3.0/24, conflict-detection: arp}], without-quorum: " \
+    "renew}\n"
+
+static struct settings_file *parse_before_safe_defaults(const char *text)
+{
+    struct settings_file *file = NULL;
+
+    assert_int_equal(
+        settings_file_parse_at(bytes_of_text(text), LEVEL_OF_SAFE_DEFAULTS - 1, &problems, &file),
+        0);
+    return file;
+}
+
+static void assert_network(
+    const struct network *n,
+    enum without_quorum mode,
+    unsigned spare,
+    enum conflict_detection detection)
+{
+    assert_int_equal(n->without_quorum, mode);
+    assert_int_equal(n->spare, spare);
+    assert_int_equal(n->subnets[0].conflict_detection, detection);
+}
+
+TEST(by_default_a_network_is_served_without_quorum_and_its_addresses_are_pinged)
+{
+    CLEANUP(settings_file_freep) struct settings_file *file = parse(THREE_NETWORKS);
+
+    assert_network(&file->value.networks[0], WITHOUT_QUORUM_SERVE, 5, CONFLICT_DETECTION_YES);
+    assert_network(&file->value.networks[1], WITHOUT_QUORUM_SERVE, 5, CONFLICT_DETECTION_YES);
+    assert_network(&file->value.networks[2], WITHOUT_QUORUM_RENEW, 0, CONFLICT_DETECTION_ARP);
+}
+
+TEST(a_cluster_keeps_the_former_defaults_until_its_level_is_raised)
 {
     CLEANUP(settings_file_freep)
-    struct settings_file *file =
-        parse("networks:\n"
-              "- {name: a, subnets: [{subnet: 10.0.1.0/24}]}\n"
-              "- {name: b, subnets: [{subnet: 10.0.2.0/24}], without-quorum: serve}\n");
+    struct settings_file *file = parse_before_safe_defaults(THREE_NETWORKS);
 
-    assert_non_null(file);
-    assert_int_equal(file->value.networks[0].without_quorum, WITHOUT_QUORUM_RENEW);
-    assert_int_equal(file->value.networks[0].spare, 0);
-    assert_int_equal(file->value.networks[1].spare, SPARE_DEFAULT);
+    assert_network(&file->value.networks[0], WITHOUT_QUORUM_RENEW, 0, CONFLICT_DETECTION_ARP);
+    assert_network(&file->value.networks[1], WITHOUT_QUORUM_SERVE, 10, CONFLICT_DETECTION_ARP);
+    assert_network(&file->value.networks[2], WITHOUT_QUORUM_RENEW, 0, CONFLICT_DETECTION_ARP);
+}
+
+static const char *changes_by_upgrade(const char *text)
+{
+    static char changes[SETTINGS_DEFAULTS_TEXT_MAX];
+    CLEANUP(settings_file_freep) struct settings_file *stored = parse_before_safe_defaults(text);
+    CLEANUP(settings_file_freep) struct settings_file *read = parse(text);
+    struct strbuf out = strbuf_of(changes, sizeof changes);
+    const bool differs = settings_defaults_compare(
+        settings_defaulted_of(&stored->value), settings_defaulted_of(&read->value), &out);
+
+    assert_false(out.overrun);
+    assert_int_equal(differs, out.n > 0);
+    return changes;
+}
+
+TEST(an_upgrade_names_each_default_that_changes_and_no_value_that_is_written)
+{
+    const char *changes = changes_by_upgrade(THREE_NETWORKS);
+
+    assert_non_null(strstr(changes, "In 1 of 3 networks, a server without quorum now"));
+    assert_non_null(strstr(changes, ". In 1 of 3 networks, each server now has 5 spare"));
+    assert_non_null(strstr(changes, ". In 2 of 3 subnets, the servers now ping"));
+    changes = changes_by_upgrade("without-quorum: serve\nspare: 0\nnetworks: [{name: a, subnets: "
+                                 "[{subnet: 10.0.1.0/24}]}]\n");
+    assert_ptr_equal(strstr(changes, "In every subnet, the servers now ping"), changes);
+    assert_string_equal(
+        changes_by_upgrade(
+            "without-quorum: renew\nspare: 10\nconflict-detection: arp\n" THREE_NETWORKS),
+        "");
 }
 
 TEST(bad_values_for_the_time_without_quorum_are_named_with_their_line)
@@ -777,7 +842,10 @@ int main(void)
         cmocka_unit_test(networks_inherit_the_backup_role_the_probe_and_the_virtual_ip),
         cmocka_unit_test(the_virtual_ip_of_one_network_does_not_change_the_others),
         cmocka_unit_test(a_virtual_ip_at_the_top_needs_a_network_that_has_no_other),
-        cmocka_unit_test(only_a_network_that_serves_without_quorum_has_spare_addresses),
+        cmocka_unit_test(
+            by_default_a_network_is_served_without_quorum_and_its_addresses_are_pinged),
+        cmocka_unit_test(a_cluster_keeps_the_former_defaults_until_its_level_is_raised),
+        cmocka_unit_test(an_upgrade_names_each_default_that_changes_and_no_value_that_is_written),
         cmocka_unit_test(bad_values_for_the_time_without_quorum_are_named_with_their_line),
         cmocka_unit_test(an_empty_or_misplaced_without_quorum_is_explained),
     };

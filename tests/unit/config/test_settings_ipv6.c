@@ -38,7 +38,8 @@ static const char *load(const char *text)
     struct settings_document *document = NULL;
 
     map = network_map_free(map);
-    if (settings_file_parse(bytes_of_text(text), &problems, &file) != 0) {
+    /* The defaults of later levels would hide the level that a key needs. */
+    if (settings_file_parse_at(bytes_of_text(text), LEVEL_FIRST, &problems, &file) != 0) {
         return problem_format(&problems.list[0], "f", line);
     }
     level = command_level(

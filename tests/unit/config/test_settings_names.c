@@ -28,7 +28,9 @@ static struct settings_file *parse(const char *top, const char *own)
         "- {name: b, subnets: [{subnet: 10.0.1.0/24}], %s}\n",
         top,
         own);
-    return settings_file_parse(bytes_of_text(text), &problems, &file) == 0 ? file : NULL;
+    /* The defaults of later levels would hide the level that a key needs. */
+    return settings_file_parse_at(bytes_of_text(text), LEVEL_FIRST, &problems, &file) == 0 ? file
+                                                                                           : NULL;
 }
 
 TEST(every_key_of_names_comes_through_the_log)

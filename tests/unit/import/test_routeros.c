@@ -191,7 +191,7 @@ TEST(what_the_router_did_as_itself_is_reported)
 {
     import("/ip dhcp-server add name=far interface=bridge relay=10.0.2.1 server-address=10.0.1.1");
     assert_false(has("server-identifier"));
-    assert_true(has("conflict-detection: yes"));
+    assert_false(has("conflict-detection"));
     assert_true(plan_case_has(plan, PLAN_CHANGED, 1, "server-address=10.0.1.1"));
     assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "pass pings"));
     import("");
@@ -219,7 +219,7 @@ TEST(what_the_router_goes_on_using_leaves_the_pool)
 TEST(addresses_are_still_checked_behind_a_relay)
 {
     import(GUEST);
-    assert_string_equal(plan->networks->conflict_detection, "yes");
+    assert_null(plan->networks->conflict_detection);
     import("/ip dhcp-server add name=far interface=bridge relay=10.0.2.1 conflict-detection=no");
     assert_string_equal(plan->networks->conflict_detection, "no");
 }

@@ -45,6 +45,6 @@ void api_finish_upgrade(const struct http_request *request, struct http_answer *
         handler_answer_change(request, answer, call);
     }
     if (answer->status == MHD_HTTP_OK) {
-        settings_reapply(request);
+        settings_reapply(request, answer);
     }
 }

@@ -8,13 +8,39 @@
 #include "proto/settings_table.h"
 #include "server/manage/admin/common/feature_level.h"
 
+/* A node that has not applied its first entries is about to form a cluster at its own level. */
+static bool read_level(struct call *call, const struct admin_sources *sources)
+{
+    call->version =
+        store_cluster_id(sources->store) == 0 ? level_highest() : store_level(sources->store);
+    return false;
+}
+
+/* Returns the feature level of the cluster, or 0 with @answer filled in. */
+static unsigned ask_level(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { .prepare = read_level };
+    struct call *call = call_new(CALL_READ);
+
+    if (call != NULL) {
+        call->task = &task;
+        call = handler_call(request, call, CALL_WAIT_MS, answer);
+    }
+
+    const unsigned level = call == NULL ? 0 : (unsigned)call->version;
+
+    (void)call_free(call);
+    return level;
+}
+
 struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer)
 {
-    struct config_problems *problems = calloc(1, sizeof *problems);
+    const unsigned level = ask_level(request, answer);
+    struct config_problems *problems = level == 0 ? NULL : calloc(1, sizeof *problems);
     struct settings_file *settings = NULL;
 
-    if (problems != NULL &&
-        settings_file_parse(request->body, problems, &settings) == SETTINGS_FILE_INVALID) {
+    if (problems != NULL && settings_file_parse_at(request->body, level, problems, &settings) ==
+                                SETTINGS_FILE_INVALID) {
         http_problem(
             answer,
             MHD_HTTP_UNPROCESSABLE_CONTENT,

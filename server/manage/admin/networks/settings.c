@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/err.h"
-#include "base/hash.h"
 #include "base/log.h"
+#include "server/config/settings_defaults.h"
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
 #include "server/manage/admin/common/change.h"
@@ -413,51 +413,39 @@ void settings_replace(
 
 /* --- settings that an older version has stored --- */
 
-static uint64_t add_max(uint64_t hash, const struct lease_times *times)
+static bool read_defaulted(struct call *call, const struct admin_sources *sources)
 {
-    return hash64(bytes_of(&times->max, sizeof times->max), hash);
-}
+    struct settings_defaulted *stored = call->input;
 
-/* Returns a hash of the maximum lease times, which were longer for the same text before 0.5.0. */
-static uint64_t hash_of_maxima(const struct settings *s)
-{
-    uint64_t hash = 0;
-
-    for (unsigned j = 0; j < s->n_networks; j++) {
-        const struct network *n = &s->networks[j];
-
-        for (unsigned i = 0; i < n->n_subnets; i++) {
-            hash = add_max(hash, &n->subnets[i].times);
-            for (unsigned k = 0; k < n->subnets[i].n_pools; k++) {
-                hash = add_max(hash, &n->subnets[i].pools[k].times);
-            }
-        }
-    }
-    for (unsigned i = 0; i < s->n_classes; i++) {
-        hash = add_max(hash, &s->classes[i].times);
-    }
-    return hash;
-}
-
-static bool read_maxima(struct call *call, const struct admin_sources *sources)
-{
-    call->id = hash_of_maxima(network_map_settings(store_map(sources->store)));
+    *stored = settings_defaulted_of(network_map_settings(store_map(sources->store)));
     return false;
 }
 
-/* Returns whether the current settings have other maxima than @parsed, which has the same text. */
-static bool is_stored_otherwise(const struct http_request *request, const struct settings *parsed)
+/* Returns whether the current settings have other defaults than @parsed, which has the same text.
+ * @ret_changes then tells the differences. */
+static bool is_stored_otherwise(
+    const struct http_request *request,
+    const struct settings *parsed,
+    char ret_changes[SETTINGS_DEFAULTS_TEXT_MAX])
 {
-    static const struct call_task task = { read_maxima, NULL };
+    static const struct call_task task = { read_defaulted, NULL };
+    struct strbuf out = strbuf_of(ret_changes, SETTINGS_DEFAULTS_TEXT_MAX);
     struct http_answer none = { .status = 0 };
     struct call *call = call_new(CALL_READ);
-    bool differs = false;
+    struct settings_defaulted *stored =
+        call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *stored);
 
-    if (call != NULL) {
-        call->task = &task;
-        call = handler_call(request, call, CALL_WAIT_MS, &none);
+    if (stored == NULL) {
+        (void)call_free(call);
+        return false;
     }
-    differs = call != NULL && call->id != hash_of_maxima(parsed);
+    call->task = &task;
+    call->input = stored;
+    call = handler_call(request, call, CALL_WAIT_MS, &none);
+
+    const bool differs =
+        call != NULL && settings_defaults_compare(*stored, settings_defaulted_of(parsed), &out);
+
     (void)call_free(call);
     free(none.body);
     return differs;
@@ -489,29 +477,34 @@ static uint64_t version_of(const json_t *row)
     return (uint64_t)json_integer_value(json_object_get(row, "version"));
 }
 
-void settings_reapply(const struct http_request *request)
+void settings_reapply(const struct http_request *request, struct http_answer *finished)
 {
-    json_t *row = find_in_force(request);
+    json_t *row = find_in_force(request), *told = NULL;
     struct http_request again = *request;
     struct http_answer answer = { .status = MHD_HTTP_OK };
     struct settings_file *settings = NULL;
+    char changes[SETTINGS_DEFAULTS_TEXT_MAX];
 
     again.body = source_of(row);
     settings = again.body.n == 0 ? NULL : settings_read(&again, &answer);
-    if (settings != NULL && is_stored_otherwise(request, &settings->value)) {
-        settings_replace(
-            &again,
-            &answer,
-            settings,
-            version_of(row),
-            "upgrade: a single lease time is also the maximum");
+    if (settings != NULL && is_stored_otherwise(request, &settings->value, changes)) {
+        settings_replace(&again, &answer, settings, version_of(row), SETTINGS_DEFAULTS_COMMENT);
+        told = json_pack("{s:s+}", "note", "Defaults have changed. ", changes);
     }
     if (answer.status != MHD_HTTP_OK) {
         log_warning(
             "settings-not-upgraded",
             "status=%u next=\"run `leasehold upgrade finish` again\"",
             (unsigned)answer.status);
+        json_decref(told);
+        told = json_pack(
+            "{s:s}",
+            "note",
+            "The settings could not be stored with the defaults of this version. They get them "
+            "at their next change, or when you run `leasehold upgrade finish` again.");
     }
+    add_judgement(finished, told);
+    json_decref(told);
     free(answer.body);
     settings = settings_file_free(settings);
     json_decref(row);
@@ -529,9 +522,10 @@ static bool answer_unchanged(
 {
     json_t *row = find_in_force(request);
     uint64_t version = version_of(row);
+    char changes[SETTINGS_DEFAULTS_TEXT_MAX];
     bool is_same = row != NULL && bytes_equal(source_of(row), request->body) &&
                    (expected_version == UINT64_MAX || expected_version == version) &&
-                   !is_stored_otherwise(request, parsed);
+                   !is_stored_otherwise(request, parsed, changes);
 
     if (is_same) {
         answer->etag = version;

@@ -3,9 +3,9 @@
 
 #include "server/manage/admin/common/settings_body.h"
 
-/* Applies the text of the current settings again if it means other lease times today than it did to
- * the version that stored it. Logs a failure. */
-void settings_reapply(const struct http_request *request);
+/* Applies the text of the current settings again if it had other defaults when it was stored. Adds
+ * a `note` to the result in @finished, which tells what has changed, or that this has failed. */
+void settings_reapply(const struct http_request *request, struct http_answer *finished);
 
 /* The steps of PUT /v1/settings, for a @request whose body is the text of the settings. */
 

@@ -541,7 +541,7 @@ static int attempt(
 
     problems->n = 0;
     if (text != NULL) {
-        r = settings_file_parse(bytes_of_text(text), problems, &file);
+        r = settings_file_parse_at(bytes_of_text(text), w->file->level, problems, &file);
         r = r == SETTINGS_FILE_INVALID ? WRITTEN_INVALID : r;
     }
     r = r == 0 ? verify(w, file) : r;

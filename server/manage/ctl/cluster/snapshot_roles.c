@@ -39,8 +39,9 @@ static int put(const struct offline_node *node, struct store *s, const char *tex
         .put_settings = { .version = network_map_version(store_map(s)) + 1,
                          .comment = bytes_of_text("delay-threshold has the nodes' new numbers") },
     };
-    int r =
-        problems == NULL ? ERR_NOMEM : settings_file_parse(bytes_of_text(text), problems, &file);
+    int r = problems == NULL
+                ? ERR_NOMEM
+                : settings_file_parse_at(bytes_of_text(text), store_level(s), problems, &file);
 
     free(problems);
     if (r == 0) {

@@ -197,7 +197,6 @@ int import_choose_features(
     const char *given = line->values[CTL_OPTION_NAMES];
     const struct import_target target = is_for_cluster ? ask_target(line) : target_of(NULL);
 
-    options->serves_alone = true;
     options->may_be_pair = target.n_voters == 2;
     options->pair_serves_alone = target.pair_serves_alone;
     if (given != NULL && strcmp(given, "no") == 0) {

@@ -180,7 +180,7 @@ char *first_files_network(const struct first_network *n)
     (void)snprintf(
         subnet, sizeof subnet, "%s/%u", ip4_format(n->subnet.network, network), n->subnet.length);
     yaml_out_map(y, YAML_OUT_BLOCK);
-    settings_write_quorum_keys(y, n->may_be_pair, n->pair_serves_alone);
+    settings_write_pair_keys(y, n->may_be_pair, n->pair_serves_alone);
     if (n->zone[0] != '\0') {
         yaml_out_text(y, "names");
         yaml_out_map(y, YAML_OUT_FLOW);

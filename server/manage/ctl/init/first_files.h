@@ -26,7 +26,7 @@ struct first_network {
     struct ip6 resolvers6[HOST_RESOLVERS_MAX];
     unsigned n_resolvers6;
     struct ip6 router6;                  /* one more subnet follows its prefix; IP6_ANY: none */
-    bool may_be_pair, pair_serves_alone; /* see settings_write_quorum_keys() */
+    bool may_be_pair, pair_serves_alone; /* see settings_write_pair_keys() */
 };
 
 /* Returns the default pool: the upper half of @subnet, but at most 4096 addresses. From a /25 on,

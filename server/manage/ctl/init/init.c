@@ -230,7 +230,6 @@ static int begin_cluster(struct init *i)
     i->here = find_here(&a);
     i->service_address = a.network.service_address;
     i->has_names = a.network.zone[0] != '\0';
-    i->is_new = true;
     i->is_pair = a.network.n_nodes == 2;
     i->pair_serves_alone = a.network.pair_serves_alone;
     exit = check(network_yaml);

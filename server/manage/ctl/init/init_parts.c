@@ -341,11 +341,6 @@ static void print(const struct init *i)
         "%s: the CA of cluster %s; keep it, and a copy, where nobody else can read it\n",
         i->pki,
         i->cluster);
-    if (i->is_new) {
-        (void)puts(
-            "without-quorum: serve in network.yaml lets a node serve that has lost the others; "
-            "in return, some unused addresses stay held while a node is unreachable");
-    }
     if (i->is_pair) {
         init_witness_explain_pair(i->pair_serves_alone);
     }

@@ -22,7 +22,6 @@ struct init {
     uint32_t here;          /* the node on this host; 0: none */
     bool has_others;        /* files for other hosts were written */
     bool has_names;         /* the settings give clients DNS names */
-    bool is_new;            /* a new cluster, rather than a node that joins */
     bool is_pair;           /* the cluster will have two nodes */
     bool pair_serves_alone; /* its new settings have that key */
     bool has_backups;       /* the new nodes make daily backups */

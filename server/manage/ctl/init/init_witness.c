@@ -166,7 +166,7 @@ void init_witness_explain_pair(bool serves_alone)
                    "interruption: leasehold init --witness ADDRESS");
         return;
     }
-    (void)puts("two nodes: with without-quorum: serve, each serves on if the other fails, until "
+    (void)puts("two nodes: each serves on if the other fails, until "
                "the headroom is used up; changes and new DNS names wait meanwhile");
     (void)puts("two nodes: one that starts while the other is down gives out no address until you "
                "run leasehold recover; a witness ends both limits, and can be added without an "
