@@ -41,6 +41,7 @@ class Change:
 
     def __init__(self, lab, serial):
         self.serial, self.folder = serial, lab.folder
+        self.text = lab.completed(network())
         self.node, self.turn = next(iter(lab.nodes.values())), serial // KINDS
         self.mac = f"02:00:00:01:00:{self.turn % 3:02x}"
         (self.reservation, self.block, self.lease, self.drain, self.settings)[serial % KINDS]()
@@ -86,7 +87,7 @@ class Change:
                     f"node drain {number}".split(), f"node resume {number}".split())
 
     def settings(self):
-        self.words = ["settings", "apply", self.file("changed.yaml", network() + f"# change {self.serial}\n")]
+        self.words = ["settings", "apply", self.file("changed.yaml", self.text + f"# change {self.serial}\n")]
         self.is_in_force = is_one(
             f"select count(*) from settings where instr(source, '# change {self.serial}' || char(10)) > 0")
 

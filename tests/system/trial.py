@@ -22,6 +22,7 @@ PATIENCE_S = 30.0
 SMALL_DISK_MB = 64
 
 NETWORK = """\
+without-quorum: renew
 classes:
   - {{name: crowd, match: {{hw-address-prefix: "02:c0"}}}}
   - {{name: fresh, match: {{hw-address-prefix: "02:f0"}}}}
