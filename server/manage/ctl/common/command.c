@@ -82,3 +82,20 @@ bool ctl_is_interactive(const struct ctl_line *line)
 {
     return isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1 && !ctl_wants_json(line);
 }
+
+bool ctl_prompt(const char *question, const char *suggested, char ret_answer[CTL_ANSWER_MAX])
+{
+    bool has_one = suggested[0] != '\0';
+
+    (void)printf("%s%s%s%s: ", question, has_one ? " [" : "", suggested, has_one ? "]" : "");
+    (void)fflush(stdout);
+    if (fgets(ret_answer, CTL_ANSWER_MAX, stdin) == NULL) {
+        (void)putchar('\n');
+        return false;
+    }
+    ret_answer[strcspn(ret_answer, "\n")] = '\0';
+    if (ret_answer[0] == '\0') {
+        (void)snprintf(ret_answer, CTL_ANSWER_MAX, "%s", suggested);
+    }
+    return true;
+}

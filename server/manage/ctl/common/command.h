@@ -198,6 +198,11 @@ bool ctl_wants_json(const struct ctl_line *line);
 /* Returns true if the command may prompt: stdin and stdout are terminals, and --json is off. */
 bool ctl_is_interactive(const struct ctl_line *line);
 
+enum { CTL_ANSWER_MAX = 512 };
+
+/* Prompts on the terminal; an empty line takes @suggested. Returns false at EOF. */
+bool ctl_prompt(const char *question, const char *suggested, char ret_answer[CTL_ANSWER_MAX]);
+
 /* Prints "leasehold: <text>" to standard error. Returns @exit, for `return ctl_fail(...)`. */
 __attribute__((format(printf, 2, 3))) int ctl_fail(int exit, const char *format, ...);
 

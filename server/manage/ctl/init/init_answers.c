@@ -12,7 +12,7 @@
 #include "server/manage/ctl/init/init_follow.h"
 #include "server/manage/ctl/init/init_witness.h"
 
-enum { ANSWER_MAX = INIT_ANSWER_MAX };
+enum { ANSWER_MAX = CTL_ANSWER_MAX };
 
 /* How reliable a suggested default is. */
 enum suggestion {
@@ -357,30 +357,13 @@ static void list_links(const struct init_answers *a, FILE *to)
     }
 }
 
-bool init_prompt(const char *question, const char *suggested, char ret_answer[INIT_ANSWER_MAX])
-{
-    bool has_one = suggested[0] != '\0';
-
-    (void)printf("%s%s%s%s: ", question, has_one ? " [" : "", suggested, has_one ? "]" : "");
-    (void)fflush(stdout);
-    if (fgets(ret_answer, INIT_ANSWER_MAX, stdin) == NULL) {
-        (void)putchar('\n');
-        return false;
-    }
-    ret_answer[strcspn(ret_answer, "\n")] = '\0';
-    if (ret_answer[0] == '\0') {
-        (void)snprintf(ret_answer, INIT_ANSWER_MAX, "%s", suggested);
-    }
-    return true;
-}
-
 /* Prompts until the answer is valid. Returns false at EOF. */
 static bool prompt_until_valid(
     struct init_answers *a, const struct question *q, const char *suggested)
 {
     char answer[ANSWER_MAX];
 
-    while (init_prompt(q->text, suggested, answer)) {
+    while (ctl_prompt(q->text, suggested, answer)) {
         if (q->take(a, answer)) {
             return true;
         }

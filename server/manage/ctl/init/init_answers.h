@@ -35,11 +35,6 @@ int init_answers_get_link(const struct ctl_line *line, struct init_answers *ret_
  * suggestions for the others. */
 int init_answers_complete(json_t *texts, struct init_answers *ret_answers);
 
-enum { INIT_ANSWER_MAX = 512 };
-
-/* Prompts on the terminal; an empty line takes @suggested. Returns false at EOF. */
-bool init_prompt(const char *question, const char *suggested, char ret_answer[INIT_ANSWER_MAX]);
-
 /* Parses up to @max distinct addresses, separated by commas or spaces. Returns their number, or 0
  * if the text is invalid. */
 unsigned init_read_addresses(const char *text, struct ip4 *out, unsigned max);

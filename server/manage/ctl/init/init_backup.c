@@ -34,7 +34,7 @@ static bool take(struct init *i, const char *text)
 int init_backup_choose(struct init *i)
 {
     const char *given = i->line->values[CTL_OPTION_BACKUP];
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     if (given != NULL) {
         return take(i, given) ? CTL_DONE : ctl_fail(CTL_USAGE, "--backup: expected yes or no");
@@ -43,7 +43,7 @@ int init_backup_choose(struct init *i)
         return CTL_DONE;
     }
     while (
-        init_prompt("a daily backup on each new node, in /var/backups/leasehold", "yes", answer)) {
+        ctl_prompt("a daily backup on each new node, in /var/backups/leasehold", "yes", answer)) {
         if (take(i, answer)) {
             return CTL_DONE;
         }

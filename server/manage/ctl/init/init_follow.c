@@ -31,14 +31,14 @@ static bool take(const char *text, const struct router_offers *offers, struct ip
            (ip6_parse(text, ret_router) && ip6_is_link_local(*ret_router));
 }
 
-static const char *describe(const struct router_offer *offer, char out[INIT_ANSWER_MAX])
+static const char *describe(const struct router_offer *offer, char out[CTL_ANSWER_MAX])
 {
     char router[IP6_TEXT_MAX];
     char prefix[PREFIX6_TEXT_MAX];
 
     (void)snprintf(
         out,
-        INIT_ANSWER_MAX,
+        CTL_ANSWER_MAX,
         "the router %s advertises %s%s",
         ip6_format(offer->router, router),
         prefix6_format(offer->prefix, prefix),
@@ -48,7 +48,7 @@ static const char *describe(const struct router_offer *offer, char out[INIT_ANSW
 
 static void list(const struct router_offers *offers, FILE *to)
 {
-    char text[INIT_ANSWER_MAX];
+    char text[CTL_ANSWER_MAX];
 
     for (unsigned i = 0; i < offers->n; i++) {
         (void)fprintf(to, "  %s\n", describe(&offers->at[i], text));
@@ -66,10 +66,10 @@ static int prompt(const struct router_offers *offers, struct ip6 *ret_router)
     const char *question = offers->n == 1
                                ? "serve this prefix by DHCPv6, and follow it when it changes"
                                : "the router whose prefix to serve by DHCPv6, and to follow";
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     list(offers, stdout);
-    while (init_prompt(question, suggest(offers), answer)) {
+    while (ctl_prompt(question, suggest(offers), answer)) {
         if (take(answer, offers, ret_router)) {
             return CTL_DONE;
         }
@@ -135,7 +135,7 @@ static json_t *describe_all(const struct router_offers *offers)
 {
     json_t *routers = json_object();
     char router[IP6_TEXT_MAX];
-    char text[INIT_ANSWER_MAX];
+    char text[CTL_ANSWER_MAX];
 
     for (const struct router_offer *o = offers->at; o < offers->at + offers->n; o++) {
         (void)json_object_set_new(

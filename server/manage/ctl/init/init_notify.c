@@ -68,7 +68,7 @@ static void write_url(struct init *i, const char *answer, const struct url *u, s
 /* Returns the receiver that @answer names, as a malloc()ed YAML mapping; NULL if it names none. */
 static char *receiver_yaml(struct init *i, const char *answer)
 {
-    char address[INIT_ANSWER_MAX];
+    char address[CTL_ANSWER_MAX];
     size_t length = strcspn(answer, " ");
     const char *server = answer + length + strspn(answer + length, " ");
     struct url u;
@@ -127,7 +127,7 @@ static bool parse(struct init *i, const char *yaml)
 /* Returns false if @text is invalid. */
 static bool take(struct init *i, const char *text)
 {
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
     struct url u;
 
     i->notify = (struct node_notify){ .n_receivers = 0 };
@@ -154,7 +154,7 @@ static bool take(struct init *i, const char *text)
 int init_notify_choose(struct init *i)
 {
     const char *given = i->line->values[CTL_OPTION_NOTIFY];
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     if (given != NULL) {
         return take(i, given) ? CTL_DONE : ctl_fail(CTL_USAGE, "--notify: expected " EXPECTED);
@@ -162,7 +162,7 @@ int init_notify_choose(struct init *i)
     if (!ctl_is_interactive(i->line)) {
         return CTL_DONE;
     }
-    while (init_prompt(
+    while (ctl_prompt(
         "who is notified of failures: a mail address, or a URL of ntfy or Slack", "no", answer)) {
         if (take(i, answer)) {
             return CTL_DONE;

@@ -18,10 +18,10 @@ static bool take(const char *answer, bool *ret_is_yes)
 
 static int prompt(bool *ret_is_yes)
 {
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     (void)puts(OFFER);
-    while (init_prompt("let one of two servers serve alone: yes or no", "yes", answer)) {
+    while (ctl_prompt("let one of two servers serve alone: yes or no", "yes", answer)) {
         if (take(answer, ret_is_yes)) {
             return CTL_DONE;
         }

@@ -47,7 +47,7 @@ int init_web_choose_port(struct init *i, uint16_t port)
     const char *given = i->line->values[CTL_OPTION_WEB];
     uint16_t usual = port != 0 ? port : find_port(i);
     char question[64];
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     if (given != NULL) {
         return take(i, given, usual) ? CTL_DONE : ctl_fail(CTL_USAGE, "--web: expected " EXPECTED);
@@ -57,7 +57,7 @@ int init_web_choose_port(struct init *i, uint16_t port)
         return CTL_DONE;
     }
     (void)snprintf(question, sizeof question, "a web page on each new node, at port %u", usual);
-    while (init_prompt(question, "yes", answer)) {
+    while (ctl_prompt(question, "yes", answer)) {
         if (take(i, answer, usual)) {
             return CTL_DONE;
         }
@@ -154,10 +154,10 @@ bool init_web_start(const struct init *i)
 {
     char words[][sizeof "systemctl"] = { "systemctl", "enable", "--now", "leasehold" };
     char *const command[] = { words[0], words[1], words[2], words[3], NULL };
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     if (access("/run/systemd/system", F_OK) != 0 || /* the test of sd_booted(3) */
-        !init_prompt("start the node now, so that it gives out addresses", "yes", answer) ||
+        !ctl_prompt("start the node now, so that it gives out addresses", "yes", answer) ||
         !is_word(answer, "yes")) {
         return false;
     }

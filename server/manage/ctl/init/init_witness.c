@@ -82,12 +82,12 @@ static int take_option(
 static int ask(const struct init_witness_join *j, struct ip4 *ret_witness)
 {
     const bool may_decline = j->n_members + j->n == 2;
-    char answer[INIT_ANSWER_MAX];
+    char answer[CTL_ANSWER_MAX];
 
     (void)puts(
         may_decline ? why
                     : "An even number of servers needs a witness, which only stores and votes.");
-    while (init_prompt(
+    while (ctl_prompt(
         may_decline ? "address of the witness, or none" : "address of the witness",
         may_decline ? "none" : "",
         answer)) {

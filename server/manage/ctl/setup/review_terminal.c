@@ -70,7 +70,7 @@ static bool is_choice(const json_t *q, const char *answer)
 }
 
 int review_terminal_charset(
-    const struct ctl_line *line, const struct old_files *files, char ret_charset[INIT_ANSWER_MAX])
+    const struct ctl_line *line, const struct old_files *files, char ret_charset[CTL_ANSWER_MAX])
 {
     json_t *q = ctl_is_interactive(line) && files->charset == NULL ? review_charset(files) : NULL;
     int exit = CTL_DONE;
@@ -78,7 +78,7 @@ int review_terminal_charset(
     ret_charset[0] = '\0';
     while (q != NULL && exit == CTL_DONE && !is_choice(q, ret_charset)) {
         print_question("", q);
-        if (!init_prompt(member_text(q, "label"), member_text(q, "suggestion"), ret_charset)) {
+        if (!ctl_prompt(member_text(q, "label"), member_text(q, "suggestion"), ret_charset)) {
             exit = fail_unanswered();
         }
     }
@@ -137,7 +137,7 @@ static int get_answer(
     enum ctl_option option = CTL_OPTION_DNS;
     const char *given = option_for(line, q, &option);
     const char *error = json_string_value(json_object_get(q, "error"));
-    char typed[INIT_ANSWER_MAX];
+    char typed[CTL_ANSWER_MAX];
 
     if (given != NULL && error != NULL) {
         return ctl_fail(CTL_USAGE, "--%s: %s", ctl_options[option].name, error);
@@ -148,7 +148,7 @@ static int get_answer(
         } else {
             review_text_line("%s", error);
         }
-        if (!init_prompt(member_text(q, "label"), member_text(q, "suggestion"), typed)) {
+        if (!ctl_prompt(member_text(q, "label"), member_text(q, "suggestion"), typed)) {
             return fail_unanswered();
         }
         given = typed[0] != '\0' ? typed : NULL;

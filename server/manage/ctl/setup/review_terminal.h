@@ -9,7 +9,7 @@
 /* On a terminal, asks for the encoding of @files if that is ambiguous. Otherwise @ret_charset is
  * empty. */
 int review_terminal_charset(
-    const struct ctl_line *line, const struct old_files *files, char ret_charset[INIT_ANSWER_MAX]);
+    const struct ctl_line *line, const struct old_files *files, char ret_charset[CTL_ANSWER_MAX]);
 
 /* Takes the answers from --router, --dns and the terminal, and prints the review of @settings.
  * *@ret_settings gets them with the answers; the caller frees it. */

@@ -46,7 +46,7 @@ static int read_files(const struct ctl_line *line, const char *charset, struct o
 
 /* Reads the files, and again if their encoding had to be asked for. @charset gets that answer. */
 static int open_files(
-    const struct ctl_line *line, char charset[INIT_ANSWER_MAX], struct old_files *files)
+    const struct ctl_line *line, char charset[CTL_ANSWER_MAX], struct old_files *files)
 {
     int exit = read_files(line, line->values[CTL_OPTION_CHARSET], files);
 
@@ -186,12 +186,12 @@ static int put_receiver(const struct ctl_line *line, char *text)
 static int add_receiver(const struct ctl_line *line)
 {
     const char *given = line->values[CTL_OPTION_NOTIFY];
-    char text[INIT_ANSWER_MAX];
+    char text[CTL_ANSWER_MAX];
 
     (void)snprintf(text, sizeof text, "%s", given == NULL ? "no" : given);
     if (given == NULL && ctl_is_interactive(line) &&
         !has_any(REQUEST(list_receivers), "receivers") &&
-        !init_prompt("who is notified: " RECEIVER_EXPECTED, "no", text)) {
+        !ctl_prompt("who is notified: " RECEIVER_EXPECTED, "no", text)) {
         return ctl_fail(CTL_REFUSED, "no answer; next step: run this again");
     }
     return strcmp(text, "no") == 0 ? CTL_DONE : put_receiver(line, text);
@@ -226,7 +226,7 @@ static bool has_lease_file(const struct old_files *files)
 int ctl_setup(const struct ctl_line *line)
 {
     struct old_files files;
-    char charset[INIT_ANSWER_MAX] = "";
+    char charset[CTL_ANSWER_MAX] = "";
     struct ip4 own = IP4_ANY;
     char *settings = NULL;
 
