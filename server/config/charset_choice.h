@@ -4,12 +4,16 @@
 #include "base/bytes.h"
 
 /*
- * The encodings that a text may have if it is not UTF-8. Its bytes cannot prove one, so the user
- * gets a guess, and the same sample in each of the others.
+ * The encodings that a text may have if it is not UTF-8. Its bytes cannot prove one, so a person
+ * sees the same sample in each, and chooses.
  */
-enum { CHARSET_CANDIDATES_MAX = 16, CHARSET_SAMPLE_LETTERS = 32, CHARSET_OTHERS_MAX = 640 };
+enum { CHARSET_CANDIDATES_MAX = 16, CHARSET_SAMPLE_LETTERS = 40, CHARSET_SAMPLE_MAX = 512 };
 
-#define CHARSET_USUAL "windows-1252"
+/* Words that show an encoding. Start it with zeros. */
+struct charset_sample {
+    uint8_t text[CHARSET_SAMPLE_MAX];
+    size_t n; /* 0: all text was UTF-8 */
+};
 
 struct charset_candidate {
     const char *name;                            /* for iconv */
@@ -17,30 +21,12 @@ struct charset_candidate {
     char sample[4 * CHARSET_SAMPLE_LETTERS + 1]; /* UTF-8 */
 };
 
-struct charset_choice {
-    const char *name;                                            /* the encoding in use */
-    unsigned n;                                                  /* 0: all text is UTF-8 */
-    struct charset_candidate candidates[CHARSET_CANDIDATES_MAX]; /* the likeliest first */
-};
+/* Adds the words of @text that are not UTF-8 and have a letter that @sample lacks, until it is
+ * long enough. */
+void charset_sample_add(struct charset_sample *sample, struct bytes text);
 
-/* Returns true if @text shows an encoding better than @sample, which may be empty. */
-bool charset_choice_is_better(struct bytes text, struct bytes sample);
-
-/* Returns the cell of the CSV file @table that shows its encoding best; empty if it is UTF-8. */
-struct bytes charset_choice_sample(struct bytes table);
-
-/* Weighs the words of @text: above 0 for Cyrillic, below 0 for the Latin script; 0 for UTF-8. */
-int64_t charset_choice_votes(struct bytes text);
-
-/* Returns the likeliest encoding of texts whose votes add up to @votes. */
-const char *charset_choice_guess(int64_t votes);
-
-/* Lists the encodings in which @sample is valid and reads differently. @name is the one in use. */
-void charset_choice_list(struct bytes sample, const char *name, struct charset_choice *ret_choice);
-
-/* Writes the likeliest other encodings, as in `: cp866 gives "...", koi8-r gives "..."`, or "" if
- * there are none. Returns @out. */
-const char *charset_choice_others(
-    const struct charset_choice *choice, char out[CHARSET_OTHERS_MAX]);
+/* Lists the encodings in which @sample is valid, and returns their number. */
+unsigned charset_choice_list(
+    const struct charset_sample *sample, struct charset_candidate ret_list[CHARSET_CANDIDATES_MAX]);
 
 #endif

@@ -118,27 +118,30 @@ static const char *wide_encoding(const uint8_t *text, size_t n)
     return text[0] == 0 ? "UTF-16BE" : "UTF-16LE";
 }
 
-int config_recode(const char *encoding, uint8_t **text, size_t *n)
+int config_recode(const char *encoding, struct bytes text, uint8_t **ret_text, size_t *ret_n)
 {
-    size_t size = *n * 4; /* each byte becomes at most one UTF-8 character */
+    size_t size = text.n * 4; /* each byte becomes at most one UTF-8 character */
     uint8_t *out = malloc(size + 1);
+    char *in = (char *)(uintptr_t)text.at; /* iconv() does not write to it */
+    char *end = (char *)out;
     iconv_t from = iconv_open("UTF-8", encoding);
     int r = out == NULL ? ERR_NOMEM : from == (iconv_t)-1 ? EINVAL : 0;
 
-    if (r == 0) {
-        char *in = (char *)*text;
-        char *end = (char *)out;
-        size_t n_in = *n;
-
-        r = iconv(from, &in, &n_in, &end, &size) == (size_t)-1 ? EILSEQ : 0;
-        *n = (size_t)(end - (char *)out);
+    /* For some encodings, glibc keeps the last letter back until the second call. */
+    if (r == 0 && (iconv(from, &in, &text.n, &end, &size) == (size_t)-1 ||
+                   iconv(from, NULL, NULL, &end, &size) == (size_t)-1)) {
+        r = EILSEQ;
     }
     if (from != (iconv_t)-1) {
         (void)iconv_close(from);
     }
-    free(r == 0 ? *text : out);
-    *text = r == 0 ? out : *text;
-    return r;
+    if (r != 0) {
+        free(out);
+        return r;
+    }
+    *ret_text = out;
+    *ret_n = (size_t)(end - (char *)out);
+    return 0;
 }
 
 /* Converts CR line ends, as old editors write them, if the text has no LF. */
@@ -155,8 +158,12 @@ static void end_lines(uint8_t *text, size_t n)
 int config_decode_text(uint8_t **text, size_t *n)
 {
     const char *encoding = wide_encoding(*text, *n);
-    int r = encoding == NULL ? 0 : config_recode(encoding, text, n);
+    uint8_t *wide = *text;
+    const int r = encoding == NULL ? 0 : config_recode(encoding, bytes_of(wide, *n), text, n);
 
+    if (*text != wide) {
+        free(wide);
+    }
     if (r == 0) {
         struct bytes rest = config_without_bom(bytes_of(*text, *n));
 

@@ -19,9 +19,9 @@ int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *r
  * Returns 0, ERR_NOMEM or a positive errno. */
 int config_decode_text(uint8_t **text, size_t *n);
 
-/* Converts the malloc()ed *@text from @encoding to UTF-8, and replaces it. Returns 0, ERR_NOMEM,
- * EILSEQ, or EINVAL if iconv does not know the encoding. */
-int config_recode(const char *encoding, uint8_t **text, size_t *n);
+/* Converts @text from @encoding to UTF-8, into a buffer that the caller frees. Returns 0,
+ * ERR_NOMEM, EILSEQ, or EINVAL if iconv does not know the encoding. */
+int config_recode(const char *encoding, struct bytes text, uint8_t **ret_text, size_t *ret_n);
 
 /* Returns a message for the error @r of a read with limit @max. It is valid until the thread's next
  * call. */

@@ -3,9 +3,7 @@
 #include <string.h>
 
 #include "base/err.h"
-#include "base/utf8.h"
 #include "proto/settings.h"
-#include "server/config/charset_choice.h"
 #include "server/import/plan/dns.h"
 #include "server/import/plan/global_hosts.h"
 #include "server/import/plan/ipv6.h"
@@ -164,37 +162,6 @@ static void note_many(struct plan *p)
     }
 }
 
-/* Only the user can check whether text was decoded with the right character set. */
-static void note_recoded(struct plan *p, const char *charset)
-{
-    const struct bytes sample = p->recoded;
-    struct charset_choice choice;
-    char others[CHARSET_OTHERS_MAX];
-
-    if (sample.n == 0) {
-        return;
-    }
-    charset_choice_list(sample, charset, &choice);
-
-    const char *text = plan_decode(p, sample, charset);
-    size_t n = 0;
-
-    p->charset_votes -= charset_choice_votes(sample); /* it had voted already */
-    for (unsigned i = 0; i < CHARSET_SAMPLE_LETTERS && text[n] != '\0'; i++) {
-        n += utf8_length((const uint8_t *)text + n, strlen(text + n));
-    }
-    plan_note(
-        p,
-        PLAN_CHANGED,
-        0,
-        "texts that are not UTF-8 are read as %s, like \"%.*s\"",
-        charset,
-        (int)n,
-        text);
-    plan_set_minor(p);
-    plan_advise(p, "--charset says otherwise%s", charset_choice_others(&choice, others));
-}
-
 static void note_server_identifiers(struct plan *p)
 {
     for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
@@ -246,7 +213,6 @@ int import_configuration(
 
     int r = format->read(p, text, options);
 
-    note_recoded(p, options->charset);
     if (r != 0) {
         return r;
     }
@@ -281,44 +247,17 @@ int import_configuration(
     return r;
 }
 
-static int read_as(
-    const struct import_format *format,
-    struct bytes text,
-    const struct import_options *options,
-    struct plan **ret_plan)
-{
-    int r = plan_new(ret_plan);
-
-    if (r != 0 || !options->is_for_hosts) {
-        return r != 0 ? r : import_configuration(*ret_plan, format, text, options);
-    }
-    r = format->read(*ret_plan, text, options);
-    if (import_format_by_name(format->name) == format) { /* leases keep only ASCII names */
-        note_recoded(*ret_plan, options->charset);
-    }
-    return r;
-}
-
 int import_plan(
     const struct import_format *format,
     struct bytes text,
     const struct import_options *options,
     struct plan **ret_plan)
 {
-    struct import_options guessing = *options;
+    const int r = plan_new(ret_plan);
 
-    /* Only the reader knows the escapes of its format, and so which texts are not UTF-8. */
-    guessing.charset = options->charset != NULL ? options->charset : CHARSET_USUAL;
-
-    const int r = read_as(format, text, &guessing, ret_plan);
-
-    if (r != 0 || options->charset != NULL) {
+    if (r != 0) {
         return r;
     }
-    guessing.charset = charset_choice_guess((*ret_plan)->charset_votes);
-    if (strcmp(guessing.charset, CHARSET_USUAL) == 0) {
-        return 0;
-    }
-    *ret_plan = plan_free(*ret_plan);
-    return read_as(format, text, &guessing, ret_plan);
+    return options->is_for_hosts ? format->read(*ret_plan, text, options)
+                                 : import_configuration(*ret_plan, format, text, options);
 }

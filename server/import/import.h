@@ -19,7 +19,7 @@ struct import_extra_file {
 };
 
 struct import_options {
-    const char *charset;    /* of text that is not valid UTF-8; see import_plan() */
+    const char *charset;    /* of text that is not valid UTF-8; NULL: not stated */
     const char *const *map; /* --map: "THEIRS=OURS", server and network names */
     unsigned n_map;
     bool *map_used;        /* n_map flags, set for each --map entry that was used; may be NULL */
@@ -79,8 +79,8 @@ int import_configuration(
 
 /*
  * Reads a configuration, or with options->is_for_hosts its reservations or a lease file, into a new
- * plan. Guesses the encoding if options->charset is NULL. Returns 0 or ERR_NOMEM; the caller frees
- * the plan in either case.
+ * plan. If a configuration's plan then `lacks_charset`, its texts are unfit for use; a lease keeps
+ * only ASCII names anyway. Returns 0 or ERR_NOMEM; the caller frees the plan in either case.
  */
 int import_plan(
     const struct import_format *format,

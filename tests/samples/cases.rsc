@@ -154,7 +154,6 @@ add address=10.9.0.0/24 dns-none=yes
 --- told
 11 left out: no dns-server for clients of 10.8.0.0/24: RouterOS hands out its own name servers then, here none are sent; write domain-name-servers
 0 changed: let your firewall pass pings from the nodes to the clients: like RouterOS, they check that an address is unused
-0 changed: texts that are not UTF-8 are read as windows-1251, like "Этаж"; --charset says otherwise: cp866 gives "▌Єрц", koi8-r gives "щРЮФ", windows-1253 gives "έςΰζ", windows-1256 gives "فٍàو"
 6 changed: the network "Этаж" is called ether2 here; --map "ether2=NAME" calls it otherwise
 8 changed: the network "wi-fi" is called ether4 here; --map "ether4=NAME" calls it otherwise
 --- made

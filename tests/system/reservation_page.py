@@ -4,7 +4,6 @@ import io
 import json
 import os
 
-from browser import Keys
 from conftest import ask_for_text
 from openapi import check
 from rawclient import ACK, RawClient
@@ -58,7 +57,7 @@ def edit_by_csv(lab, page, edit):
     page.go("machines")
     page.click("Export")
     page.click("All reservations")
-    choose(lab, page, edited(page.saved("reservations.csv"), edit, "windows-1251"))
+    choose(lab, page, edited(page.saved("reservations.csv"), edit, "windows-1251"), "windows-1251")
 
 
 def choose(lab, page, data, charset=""):
@@ -67,4 +66,8 @@ def choose(lab, page, data, charset=""):
         f.write(data)
     page.press("Import reservations")
     page.field("CSV file").send_keys(path)  # the system's file chooser is no part of the page
-    page.type("Character set, if it is not Unicode", charset + Keys.ENTER)
+    page.press("Review")
+    if charset:
+        page.sees("Which of these reads right?")
+        page.on(f"[id='choice-{charset}']", lambda choice: choice.click())
+        page.press("Review")

@@ -261,9 +261,9 @@ sensor;10.9.3.4;0200.0000.6005;;3
 printer;192.168.77.9;{PRINTER};;4
 twin;192.168.77.20;02:00:00:00:60:06;;5
 bad;192.168.77.21;{MARKUP};;6
-""".replace("\n", "\r\n").encode("cp1252"))
+""".replace("\n", "\r\n").encode("cp1252"), "windows-1252")
     page.sees("Import 3 reservations: 1 client gets another address", f"server {own} \u2192 192.168.77.20",
-              "list\u2116.csv has 6 rows: 3 are new, 1 is unchanged and 2 are refused.", "Room", "windows-1252",
+              "list\u2116.csv has 6 rows: 3 are new, 1 is unchanged and 2 are refused.", "Room",
               "Line 7: line 3 reserves the same address already", "Line 8: ", "B\u00fcro", MARKUP)
     assert (squares(page, "fixed", "dialog"), squares(page, "marked", "dialog")) == (4, 1)
     page.looks_right("import")

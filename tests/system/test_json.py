@@ -117,7 +117,7 @@ COMMANDS = [
     ("pki issue 1 --folder {folder}/pki", {"certificate", "key", "node"}),
     ("pki renew 1 --folder {folder}/pki", {"certificate", "until"}),
     ("pki revoke 1 --folder {folder}/pki", {"revoked", "crl"}),
-    ("import rsc {samples}/export.rsc", {"settings", "notes", "problems"}),
+    ("import rsc {samples}/export.rsc --charset windows-1251", {"settings", "notes", "problems"}),
     ("import kea {samples}/kea.json", {"settings", "notes", "problems"}),
     ("import dhcpd {samples}/dhcpd.conf", {"settings", "notes", "problems"}),
     ("import dnsmasq {samples}/dnsmasq.conf", {"settings", "notes", "problems"}),

@@ -153,23 +153,19 @@ def test_the_script_for_routeros_comes_back_whole_and_has_no_other_command(node,
     assert stored(node) == before
 
 
+def csv_in(charset):
+    return {"Content-Type": f"text/csv; charset={charset}"}
+
+
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "windows-1252"])
 def test_the_api_reads_a_spreadsheet_in_the_encodings_of_windows(node, encoding):
     table = "Geräte;;\r\nIP;MAC;Comment;Room\r\n\r\n10.9.0.1;02-00-00-00-00-0A;Jürgen’s €;7\r\n".encode(encoding)
-    status, _, text = ask_for_text(node, "POST", "/v1/reservations:import?dry-run=yes", table, CSV)
+    status, _, text = ask_for_text(node, "POST", "/v1/reservations:import?dry-run=yes", table, csv_in("windows-1252"))
     answer = json.loads(text)
     assert status == 200 and answer["results"] == [{
         "line": 4, "address": "10.9.0.1", "network": "lan", "outcome": "done", "reservation": {
             "address": "10.9.0.1", "hw-address": "02:00:00:00:00:0a", "hw-type": 1, "comment": "Jürgen’s €"}}]
-    assert len(answer["notes"]) == 2 + (encoding == "windows-1252") and stored(node) == []
-
-
-@pytest.mark.parametrize("encoding, comments", [("windows-1252", ["ÅÄÖ", "Keittiö", "Myymälä"]),
-                                                ("windows-1251", ["Printer", "ПК", "Сanon"])])
-def test_all_rows_decide_on_the_encoding(node, encoding, comments):
-    table = "ip,mac,comment\n" + "".join(f"10.9.0.{i},02:00:00:00:00:0{i},{text}\n" for i, text in enumerate(comments, 1))
-    answer = json.loads(ask_for_text(node, "POST", "/v1/reservations:import?dry-run=yes", table.encode(encoding), CSV)[2])
-    assert [row["reservation"]["comment"] for row in answer["results"]] == comments
+    assert len(answer["notes"]) == 2 and stored(node) == []
 
 
 def test_every_bad_row_is_named_and_nothing_is_imported(node, tmp_path):
@@ -177,13 +173,13 @@ def test_every_bad_row_is_named_and_nothing_is_imported(node, tmp_path):
     path.write_bytes("ip,mac,comment\n10.9.0.1,02:00:00:00:00:01,Иван\n10.9.0.1,02:00:00:00:00:02\n"
                      "10.9.0.3,02:00:00:00:00:01\n10.9.0.o4,02:00:00:00:00:04\n192.168.77.9,02:00:00:00:00:05\n"
                      "172.16.0.1,02:00:00:00:00:06\n,02:00:00:00:00:07\n".encode("windows-1251"))
-    code, out, err = ctl(node, "reservation", "import", str(path))
+    code, out, err = ctl(node, "reservation", "import", str(path), "--charset", "windows-1251")
     assert code == 1 and out == "would import: 1 reservations, 0 there already, 6 refused\n"
     for line, why in ((3, "line 2 reserves the same address"), (4, "line 2 reserves 10.9.0.1 for the same client"),
                       (5, '"10.9.0.o4"'), (6, "192.168.77.9 is reserved"), (7, "172.16.0.1 is in no subnet"),
                       (8, "a reservation without an address")):
         assert f"{path}:{line}: refused: {why}" in err
-    assert ask_for_text(node, "POST", "/v1/reservations:import", path.read_bytes(), CSV)[0] == 409
+    assert ask_for_text(node, "POST", "/v1/reservations:import", path.read_bytes(), csv_in("windows-1251"))[0] == 409
     assert stored(node) == []
     code, out, _ = ctl(node, "reservation", "import", str(path), "--partial", "--charset", "windows-1251")
     assert (code, out) == (1, "imported: 1 reservations, 0 there already, 6 refused\n")

@@ -8,6 +8,7 @@ import pytest
 from conftest import LEASEHOLD, ROOT
 from first_start import ROUTERS, Visitor, uploads
 from office import Office, Page, address_of, machine
+from terminal import Terminal
 
 SAMPLES = pathlib.Path(ROOT, "tests/samples")
 DUID = "00:01:00:01:2a:00:00:01:02:00:00:00:00:fe"
@@ -93,8 +94,8 @@ def convert(folder, kind, files, *flags):
 @pytest.mark.parametrize(("kind", "files", "parts"), SETS, ids=[",".join(files) for _, files, _ in SETS])
 def test_the_page_and_the_command_make_the_same_of_files_in_any_order(page, tmp_path, kind, files, parts):
     orders = [files, dict(reversed(files.items()))][:len(files)]
-    printed = [convert(tmp_path, kind, order) for order in orders]
-    shown = [page.step("review", files=uploads(order)) for order in orders]
+    printed = [convert(tmp_path, kind, order, "--charset", "windows-1251") for order in orders]
+    shown = [page.step("review", files=uploads(order), charset="windows-1251") for order in orders]
     settings = printed[0][0]
     assert [one for one, _ in printed] + [one["settings"] for one in shown] == [settings] * 2 * len(orders)
     assert all(part in settings for part in parts), settings
@@ -141,9 +142,8 @@ def test_tags_that_multiply_are_left_out(tmp_path):
     ("half", "/ip pool".encode("utf-16")[:-1], "half: it begins like UTF-16"),
     ("pihole.toml", "# Pi-hole\n[dns]\n  upstreams = []\n", "use /etc/pihole/dnsmasq.conf instead"),
     ("letter", "\nDear all,\n", 'letter:2: no configuration or lease file of a known DHCP server begins with "Dear all,"'),
-    ("note", "Позвонить".encode("cp1251"), 'begins with "Позвонить"'),
-    ("bare.csv", "printer;02:00:00:00:00:41\n", "begin it with a row like address,mac,hostname"),
-    ("two.csv", "ip,mac,MAC address\n", "could both be the hw-address"),
+    ("note", "Позвонить", 'begins with "Позвонить"'),
+    ("bare.csv", "02:00:00:00:00:41,printer\n", "begin it with a row like address,mac,hostname"),
     ("kea.conf", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}',
      "it is a configuration of Kea, and the settings come from a.rsc"),
 ], ids=lambda value: value if isinstance(value, str) and len(value) < 15 else "")
@@ -171,15 +171,44 @@ def test_uploads_need_plain_names_which_may_be_equal(page):
 def test_a_russian_comment_is_the_same_in_every_encoding(page, tmp_path):
     export = ROUTERS["a.rsc"] + STATIC.format(' comment="Принтер 2"')
     escaped = export.replace("Принтер", "".join(f"\\{byte:02X}" for byte in "Принтер".encode("cp1251")))
-    for content in export, export.encode("utf-16"), export.encode("cp1251"), escaped:
-        settings, report = convert(tmp_path, "rsc", {"a.rsc": content})
+    for content, charset in ((export, ""), (export.encode("utf-16"), ""), (export.encode("koi8-r"), "koi8-r"),
+                             (escaped, "windows-1251")):
+        files = {"a.rsc": content}
+        settings = convert(tmp_path, "rsc", files, *(["--charset", charset] if charset else []))[0]
         assert "Принтер 2" in settings
-        assert page.step("review", files=uploads({"a.rsc": content}))["settings"] == settings
-    assert 'read as windows-1251, like "Принтер 2"; --charset' in report and 'koi8-r gives "оПХМРЕП 2"' in report
-    koi = {"a.rsc": export.encode("koi8-r")}
-    assert convert(tmp_path, "rsc", koi, "--charset", "koi8-r")[0] == settings
-    assert page.step("review", files=uploads(koi), charset="koi8-r")["settings"] == settings
-    assert "Größe" in convert(tmp_path, "rsc", {"a.rsc": export.replace("Принтер", "Größe").encode("cp1252")})[0]
+        assert page.step("review", files=uploads(files), charset=charset)["settings"] == settings
+
+
+def test_nothing_is_made_of_files_whose_encoding_is_open(page, tmp_path):
+    files = {"a.rsc": (ROUTERS["a.rsc"] + STATIC.format(' comment="Αθήνα"')).encode("cp1253")}
+    shown = page.step("review", files=uploads(files), partial=True)
+    [question] = shown["questions"]
+    assert "settings" not in shown and "suggestion" not in question and question["needed"]
+    assert {"value": "windows-1253", "label": "Greek", "sample": "Αθήνα"} in question["choices"]
+    assert "choose their encoding" in page.refusal("start", files=uploads(files), settings="networks: []")
+    (tmp_path / "a.rsc").write_bytes(files["a.rsc"])
+    for words in ["import", "rsc"], ["lease", "import", "rsc"]:
+        done = subprocess.run([LEASEHOLD, *words, "a.rsc", "--socket", "none"], cwd=tmp_path, capture_output=True, text=True)
+        assert (done.returncode, done.stdout) == (1, "") and re.search("--charset windows-1253 +Greek +Αθήνα", done.stderr)
+    with Terminal([LEASEHOLD, "import", "rsc", tmp_path / "a.rsc", "--socket", "none"]) as person:
+        person.answer("its number or name", "windows-1253")
+        person.shows("comment: .?Αθήνα")
+        assert person.ends() == 0
+
+
+def test_the_set_up_asks_which_column_is_meant(office):
+    table = "Кто;MAC;LAN;iDRAC\nПринтер;02:00:00:00:00:41;192.168.1.41;192.168.1.71\n"
+    host, visitor = founded(office)
+    files = uploads({"a.rsc": ROUTERS["a.rsc"], "hosts.csv": table})
+    shown = visitor.step("review", files=files, partial=True)
+    [question] = [q for q in shown["questions"] if "table" in q]
+    assert "answer" not in question and [c["heading"] for c in question["table"]["rivals"]["columns"]] == ["LAN", "iDRAC"]
+    assert "hosts.csv: a column is unclear" in visitor.refusal("start", settings=shown["settings"], files=files, force=True)
+    host.write("a.rsc", ROUTERS["a.rsc"])
+    host.write("hosts.csv", table)
+    assert "--columns 'address:LAN'" in host.sh("! leasehold setup a.rsc hosts.csv 2>&1")
+    host.sh("leasehold setup a.rsc hosts.csv --columns address:LAN,comment:1")
+    assert re.search("192.168.1.41 .*Принтер", host.sh("leasehold reservation list"))
 
 
 def test_the_switch_over_takes_lease_lists_and_tables_in_a_code_page(office):
@@ -189,7 +218,8 @@ def test_the_switch_over_takes_lease_lists_and_tables_in_a_code_page(office):
               for last, n in ((10, 1), (11, 3))]
     files = uploads({"a.json": json.dumps([dynamic, *static], ensure_ascii=False).encode("cp1251"),
                      "hosts.csv": TABLE.encode("cp1251"), "a.rsc": ROUTERS["a.rsc"]})
-    done = visitor.step("start", settings=visitor.step("review", files=files)["settings"], files=files, force=True)
+    order = {"files": files, "charset": "windows-1251"}
+    done = visitor.step("start", settings=visitor.step("review", **order)["settings"], force=True, **order)
     assert [re.search(r"\((.*)\)", line)[1] for line in done["report"] if "a static lease" in line] == ["192.168.1.11"]
     assert "Принтер" in host.sh("leasehold reservation export --format csv")
     assert address_of(office, 10) == "192.168.1.120"

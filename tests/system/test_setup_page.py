@@ -4,6 +4,7 @@ Two servers and a witness may take at most 26 clicks and fields.
 """
 import contextlib
 import json
+import re
 import socket
 
 import pytest
@@ -184,9 +185,17 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
     with Person(office) as person:
         person.follow_link(host)
         person.create_cluster()
-        files = {**VRRP_ROUTERS, "notes.txt": "Позвонить провайдеру\n"}
+        files = {**VRRP_ROUTERS, "notes.txt": "Позвонить провайдеру\n",
+                 "hosts.csv": "Отдел;MAC;LAN;iDRAC\nКасса;02:00:00:00:00:41;192.168.1.41;192.168.1.71\n"}
         person.upload(*files, files=files)
-        person.sees("What clients will get", "Cannot use notes.txt", "Which of these reads right?",
+        person.sees("Which of these reads right?", "Бухгалтерия")
+        person.misses("What clients will get")
+        person.looks_right("setup-charset")
+        person.start_serving()
+        person.sees('First decide this under "Network": Which of these')
+        person.step("Network")
+        person.on("[id='choice-windows-1252']", lambda choice: choice.click())
+        person.sees("What clients will get", "Cannot use notes.txt", "Which column has the address?",
                     "a.rsc, line 3; b.rsc, line 3", "snoop",
                     "The gateway of lan (192.168.1.0/24) is one router's own address, 192.168.1.251",
                     "Clients of guest (192.168.20.0/24) get no DNS server", "Leases last only 10 min",
@@ -199,11 +208,13 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.step("Network")
         person.click("Remove notes.txt")
         person.misses("Cannot use")
-        person.on("[name=charset]:not(:checked)", lambda choice: choice.click())
-        person.until(lambda: "Бухгалтерия" not in person.on("textarea", lambda area: area.get_attribute("value")))
+        assert "Бухгалтерия" not in person.on("textarea", lambda area: area.get_attribute("value"))
         person.click("Your answers")
         person.on("[id='choice-windows-1251']", lambda choice: choice.click())
         person.settle()
+        person.choose("Comment", "Отдел")
+        person.click("Use these columns")
+        person.misses("Which column")
         person.answer("dns-192.168.20.0/24", "127.0.0.1")
         person.sees("Expected addresses that clients can reach")
         person.looks_right("setup-mistake")
@@ -229,6 +240,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
     assert address.startswith("192.168.20.") and rest == ["192.168.20.1", "9.9.9.9", 12 * 3600]
     settings = host.sh("leasehold settings show")
     assert all(comment in settings for comment in ("Бухгалтерия", "Принтер на складе", "Ноутбук директора"))
+    assert re.search("192.168.1.41 .*Касса", host.sh("leasehold reservation list"))
     assert "pair-serves-alone" not in settings and settings.startswith("headroom: 16h\n")
 
 

@@ -29,7 +29,7 @@ def founded(host):
 
 
 def review(page, files=None, **more):
-    return page.step("review", files=uploads(files or {}), partial=True, **more)
+    return page.step("review", files=uploads(files or {}), partial=True, charset="windows-1251", **more)
 
 
 def column(reviewed, member):
@@ -187,7 +187,7 @@ def test_the_main_router_answers_first_and_the_backup_waits(office):
     backup.sh(main.sh("leasehold node invite"))
     patient = {**EXPORTS, "b.rsc": EXPORTS["b.rsc"].replace(b"=5s", b"=4m")}  # so that only `secs` can reach it
     settings = review(page, patient, answers=column(review(page, patient), "suggestion"))["settings"]
-    page.step("start", settings=settings, files=uploads(patient), force=True)
+    page.step("start", settings=settings, files=uploads(patient), charset="windows-1251", force=True)
     cable = office.lab.add_client("raw", None, "lan")
 
     def offers(number, secs=0):
@@ -218,7 +218,7 @@ def test_the_command_reports_and_asks_the_same(office):
     second.write("password", "seven green herons\n")
     terminal, inner = pty.openpty()
     # The encoding; the pair; gateway, DNS and pool of each network, with one mistake; the lease time; the node that waits
-    os.write(terminal, b"\n" + b"perhaps\n\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n\n")
+    os.write(terminal, b"windows-1251\n" + b"perhaps\n\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n\n")
     command = second.words(f"leasehold setup {' '.join(EXPORTS)} --force --notify no --password-file password")
     setup = subprocess.Popen(command, stdin=inner, stdout=inner, stderr=inner)
     office.lab.processes.append(setup)

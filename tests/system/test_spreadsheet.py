@@ -1,14 +1,17 @@
 """Reservations of the settings and of commands are exported, edited in a spreadsheet, and imported: all changes or none."""
 import json
 import os
+import re
+import shlex
 
 import https
 import pytest
 from browser import MARKUP, Browser, Keys
 from commands import ctl, do
-from conftest import ask_for_text, no_crash, usual_lab
+from conftest import LEASEHOLD, ask_for_text, no_crash, usual_lab
 from openapi import check
 from reservation_page import choose, edit_by_csv, edited, obtain4
+from terminal import Terminal
 
 LAN, NEW = "192.168.77", "02:00:00:00:99:01"
 HOSTS = "".join(f"          - {{hw-address: '02:00:00:00:70:{n}', address: {LAN}.{n}, comment: Касса {n}}}\n"
@@ -97,7 +100,8 @@ def versions(lab):
 def test_an_unedited_export_changes_nothing(lab, before):
     was = versions(lab)
     for data in before.encode(), edited(before, list, "windows-1251"), edited(before.encode().decode("cp1251"), list):
-        assert take(lab, data, "--update")[:2] == (0, "imported: 0 reservations, 35 there already, 0 refused\n")
+        assert take(lab, data, "--update", "--charset", "cp1251")[:2] == (
+            0, "imported: 0 reservations, 35 there already, 0 refused\n")
     assert versions(lab) == was and "'1/0/12" in before
     assert ",1/0/12" in do(lab.node, "reservation", "export", "--format", "csv"), "scripts read the cell as it is"
 
@@ -166,77 +170,51 @@ A, B, C = (f"02:00:00:00:98:0{n}" for n in (1, 2, 3))
 ONE, TWO = [(f"{LAN}.61", A)], [(f"{LAN}.61", A), (f"{LAN}.62", B)]
 
 
-@pytest.mark.parametrize("table, options, result, note", [
-    (f"IP;MAC;MAC Wi-Fi\n{LAN}.61;{A};{B}", "", [(f"{LAN}.61", [A, B])], ""),
-    (f"IP;MAC;MAC Wi-Fi\n{LAN}.11;02:00:00:00:70:11;{B}\n{LAN}.61;{A}", "--update", ONE, "kept in a file"),
-    (f"IP;MAC;MAC 2\n{LAN}.61;{A};{B}\n{LAN}.62;{B}", "--edit-settings", TWO, "second MAC addresses are left out; line 3"),
-    (f"IP;MAC;MAC 2\n{LAN}.50;02:00:00:00:70:50;{B}", "--edit-settings", [], "second MAC addresses are left out; line 2"),
-    (f"IP;MAC;MAC 2\n{LAN}.61;{A};{C}\n{LAN}.62;{B};02:00:0x", "--edit-settings", [(f"{LAN}.61", [A, C]), TWO[1]],
-     'line 3: MAC 2: "02:00:0x" is left out'),
-    (f"IP;MAC;LAN MAC;Fixed IP\n{LAN}.61;{A};{B};{LAN}.62", "", ONE, '"LAN MAC", is ignored'),
-    (f"Name;MAC;Firmware\npc;{A};7.2.1.4", "", [("", A)], "addresses under an unknown heading are left out; line 2"),
-    (f"Name;MAC;Seen at\npc;{A};{LAN}.400", "--partial", [("", A)], f"{LAN}.400"),
-    (f"Tags;MAC;Seen at;Via\nprint;02:00:00:00:70:50;{LAN}.61;{LAN}.62", "--update", [], '"Seen at" and "Via" could both'),
-    (f"Name;MAC;Fixed IP\npc;{A};{LAN}.61\ntv;{B};", "", [("", B), *ONE], "line 3: Fixed IP: the row has no address"),
-    (f"Name;MAC;Fixed IP;MAC 2\npc;{A};{LAN}.61;{A.upper().replace(':', '-')}", "", ONE, "lists a MAC address twice"),
-    ("Tags;MAC;Fixed IP\nprint;02:00:00:00:70:50;1.2.3.400", "--update", [], "1.2.3.400"),
-    (f"Notes;MAC;Fixed IP\nКасса 11;02:00:00:00:70:11;\nx;{A};{LAN}.61", "--update", ONE, "line 2: Fixed IP"),
-], ids=range(13))
-def test_a_column_that_a_table_can_do_without_causes_no_refusal(lab, added, table, options, result, note):
-    code, _, err = take(lab, table.encode(), *options.split())
-    assert code == 0 and note in err and added() == result, err
-
-
 def test_the_role_operate_imports_a_table_with_second_cards(lab, added):
     status, _, text = https.ask(lab.node, "POST", "/v1/reservations:import?edit-settings=yes", lab.node.tokens["operate"],
                                 f"IP;MAC;MAC Wi-Fi\n{LAN}.61;{A};{B}", "", {"Content-Type": "text/csv"})
     assert status == 200 and json.loads(text)["notes"] == [] and added() == [(f"{LAN}.61", [A, B])]
 
 
-def test_two_columns_that_could_be_meant_are_refused(lab, added):
-    data = f"Name;MAC;Server IP;BMC IP\npc;{A};{LAN}.61;{LAN}.71\ntv;{B};{LAN}.62;{LAN}.72\n".encode()
-    code, _, err = take(lab, data)
-    assert code == 1 and '"Server IP" and "BMC IP" could both be the address' in err and added() == []
-    status, problem = post(lab, "", data)
-    assert status == 422 and [column["number"] for column in problem["rivals"]["columns"]] == [3, 4]
-    assert post(lab, "columns=address:3", data)[0] == 200 and added() == TWO
+POLISH = (f"Nazwa;MAC;Server IP;BMC IP;Opis\npc;{A};{LAN}.61;{LAN}.71;Pokój\n"
+          f"tv;{B};{LAN}.62;{LAN}.72;Księgowość\n").encode("cp1250")
 
 
-def test_a_heading_without_a_word_for_an_address_replaces_none(lab, before, added):
-    known = f"02:00:00:00:70:50;{LAN}.70"
-    code, _, err = take(lab, f"Tags;MAC;iDRAC\nprint;{known}".encode(), "--update")
-    assert code == 0 and "does not replace the address" in err and export(lab) == before
-    for table in f"MAC;iDRAC\n{known}", f"Tags;MAC;iDRAC\nprint;{known}\n;{A};{LAN}.61":
-        code, _, err = take(lab, table.encode(), "--update")
-        assert code == 1 and "does not replace the address" in err and export(lab) == before
-    assert take(lab, f"MAC;Device IP\n{known}".encode(), "--update")[1].endswith("changed: 1\n")
+def test_a_script_gets_the_options_that_answer_the_questions(lab, added):
+    options = []
+    for right in "Central European +Pokój Księgowość", f"# Server IP, like {LAN}.61":
+        code, _, err = take(lab, POLISH, *options)
+        assert code == 1 and added() == []
+        options += shlex.split(re.search(f"(--.*?) +{right}", err)[1])
+    assert options == ["--charset", "windows-1250", "--columns", "address:Server IP"]
+    options[-1] += ",comment:Opis"
+    assert take(lab, POLISH, *options)[0] == 0 and added() == TWO and "Księgowość" in export(lab)
+    code, _, err = take(lab, POLISH.replace(b"Server IP", b"Old"), *options, "--update")
+    assert code == 1 and '"address:Server IP": expected' in err
 
 
-def test_a_heading_with_a_word_for_an_address_beats_mere_values(lab, added):
-    code, _, err = take(lab, f"Name,MAC,Host IP,iDRAC\npc,{A},{LAN}.61,{LAN}.71\ntv,{B},{LAN}.62,{LAN}.72\n".encode())
-    assert code == 0 and '"iDRAC", is ignored, although it could be the address' in err and added() == TWO
+def test_the_api_refuses_a_file_with_its_question(lab, added):
+    status, problem = post(lab, "", POLISH)
+    right = {"value": "windows-1250", "label": "Central European", "sample": "Pokój Księgowość"}
+    assert status == 422 and right in problem["charsets"]
+    assert post(lab, "", POLISH, {"Content-Type": "text/csv; charset=ascii"})[1]["charsets"] == problem["charsets"]
+    stated = {"Content-Type": "text/csv; charset=windows-1250"}
+    status, problem = post(lab, "", POLISH, stated)
+    assert status == 422 and [column["number"] for column in problem["rivals"]["columns"]] == [3, 4] and added() == []
+    assert post(lab, "columns=address:3", POLISH, stated)[0] == 200 and added() == TWO
 
 
-@pytest.mark.parametrize("headings", ["Device IP;Last IP", "IP устройства;BMC IP", "LAN;Rack"], ids=range(3))
-def test_a_nightly_import_keeps_the_column_that_its_reservations_are_from(lab, added, headings):
-    def night(*addresses):
-        other = "shelf " if "Rack" in headings else f"{LAN}."
-        rows = (f"pc{n};{mac};{LAN}.{n};{other}{n + 10}\n" for mac, n in zip((A, B, C), addresses))
-        return take(lab, f"Name;MAC;{headings}\n{''.join(rows)}".encode(), "--update")
-
-    assert take(lab, f"ip,mac\n{LAN}.61,{A}\n{LAN}.62,{B}\n".encode())[0] == 0
-    assert night(64, 65, 63)[0] == 1 and added() == TWO
-    code, _, err = night(61, 65, 63)
-    assert code == 0 and added() == [*ONE, (f"{LAN}.63", C), (f"{LAN}.65", B)], err
-    assert f'"{headings.split(";")[1]}", is ignored' in err
-    night(66, 67, 63)
-    assert added() == [*ONE, (f"{LAN}.63", C), (f"{LAN}.65", B)], "most rows differ"
-
-
-def test_no_new_reservation_goes_without_its_fixed_address(lab, added):
-    for heading in "Fixed IP", "Адрес", "Статический IP", "DeviceIP", "Household IP", "Address (v4)":
-        code, _, err = take(lab, f"Name;MAC;{heading}\npc;{A};{LAN}.61\ntv;{B};{LAN}.400".encode())
-        assert code == 1 and f"{LAN}.400" in err and added() == []
+def test_a_terminal_asks(lab, added, tmp_path):
+    (tmp_path / "hosts.csv").write_bytes(POLISH)
+    with Terminal([LEASEHOLD, "reservation", "import", tmp_path / "hosts.csv", "--socket", lab.node.socket]) as person:
+        number = person.shows(r"\d+(?= +windows-1250)")
+        person.answer("its number")  # there is no default
+        person.answer("its number", number)
+        person.shows("Which column has the address")
+        person.answer("its number", "5")
+        person.answer("its number", "3")
+        person.shows("--columns 'address:Server IP'")
+        assert person.ends() == 0 and added() == TWO
 
 
 def test_nothing_is_overwritten_that_the_review_has_not_shown(lab, before):
@@ -270,15 +248,24 @@ def test_the_dashboard_shows_and_applies_the_differences(lab, before):
 def test_the_dashboard_asks_which_column_is_meant(lab, added):
     with Browser(lab.node.namespace, lab.folder) as page:
         page.enter(lab.node, "operate", "machines")
-        choose(lab, page, f"Имя;MAC свитча;Устройство;Текущий IP;Адрес\npc;{B};{A};{LAN}.71;{LAN}.61\n".encode())
+        table = f"Имя;MAC свитча;Устройство;Прошлый IP;Адрес;Отдел\npc;{B};{A};{LAN}.71;{LAN}.61;Склад\n"
+        choose(lab, page, table.encode("cp1251"))
+        page.sees("Which of these reads right?", "Имя свитча")
+        page.looks_right("import-charset")
+        page.on("[id='choice-windows-1251']", lambda choice: choice.click())
+        page.press("Review")
         page.sees("Which column has the MAC address?")
-        page.choose("Column", "Устройство")
+        page.choose("MAC address", "Устройство")
         page.press("Review")
         page.sees("Which column has the address?")
         page.looks_right("import-columns")
-        page.choose("Column", "Адрес")
         page.press("Review")
-        page.sees("Import 1 reservation", f"+ {LAN}.61  {A}")
+        page.sees("Import 1 reservation", f"+ {LAN}.61  {A}  pc")
+        page.press("Choose columns")
+        page.choose("Comment", "Отдел")
+        page.looks_right("import-names")
+        page.press("Review")
+        page.sees(f"+ {LAN}.61  {A}  pc  Склад")
         page.press("Import")
         page.sees("1 reservation is imported.")
     assert added() == ONE

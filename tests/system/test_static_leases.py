@@ -83,6 +83,7 @@ def set_up(owner, place, program, export=EXPORT):
     owner.follow_link(place.nodes[1])
     owner.create_cluster("192.168.1.128 to ")
     owner.upload("a.rsc", files={"a.rsc": export})
+    owner.on("[id='choice-windows-1251']", lambda choice: choice.click())
     owner.sees("and 37 reservations")
     owner.add("server", place.nodes[2], 2, "192.168.1.3")
     owner.start_serving()

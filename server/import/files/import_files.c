@@ -341,7 +341,7 @@ static int choose_main(struct sorting *s)
 static int take_router(
     struct sorting *s, struct import_file *file, const struct import_format *format)
 {
-    const struct import_options options = { .charset = s->set->charset.name,
+    const struct import_options options = { .charset = s->options.charset,
                                             .now = s->options.now,
                                             .is_second_router = true };
 
@@ -401,29 +401,25 @@ static int take_rest(struct sorting *s, unsigned i)
 
 /* --- the set --- */
 
+static void take_sample(struct import_set *set, const struct plan *p)
+{
+    if (p != NULL) {
+        charset_sample_add(&set->sample, bytes_of(p->sample.text, p->sample.n));
+        set->lacks_charset |= p->lacks_charset;
+    }
+}
+
 /* One encoding applies to all files, for they come from one person. */
-static void choose_charset(struct sorting *s)
+static void take_samples(const struct sorting *s)
 {
     struct import_set *set = s->set;
-    struct bytes sample = set->plan->recoded;
-    int64_t votes = set->plan->charset_votes;
 
-    for (unsigned i = 0; i < set->n && set->plan->recoded.n == 0; i++) {
-        const struct plan *failed = s->at[i].failed;
-        struct bytes own = bytes_of(NULL, 0);
-
-        if (set->at[i].kind->type == RECOGNISED_TABLE) {
-            own = charset_choice_sample(set->at[i].text);
-            votes += charset_choice_votes(set->at[i].text);
-        } else if (failed != NULL) {
-            own = failed->recoded;
-            votes += failed->charset_votes;
-        }
-        sample = charset_choice_is_better(own, sample) ? own : sample;
+    take_sample(set, set->plan);
+    for (unsigned i = 0; i < set->n; i++) {
+        take_sample(set, set->main == NULL ? s->at[i].failed : NULL);
+        take_sample(set, set->at[i].router);
+        take_sample(set, set->at[i].role == IMPORT_RESERVATIONS ? set->at[i].plan : NULL);
     }
-    s->options.charset =
-        s->options.charset != NULL ? s->options.charset : charset_choice_guess(votes);
-    charset_choice_list(sample, s->options.charset, &set->charset);
 }
 
 static bool has_static_lease(const struct import_set *set, const char *key)
@@ -511,9 +507,6 @@ static int sort(struct sorting *s)
     }
     r = r == 0 ? choose_main(s) : r;
     r = r == 0 && set->main == NULL ? keep_failure(s) : r;
-    if (r == 0) {
-        choose_charset(s);
-    }
     for (unsigned i = 0; i < set->n && r == 0; i++) {
         r = take_rest(s, i);
     }
@@ -535,20 +528,41 @@ int import_files(
     };
     const int r = sort(&s);
 
+    take_samples(&s);
     for (unsigned i = 0; i < set->n; i++) {
         (void)plan_free(s.at[i].failed);
     }
     return r == 0 && set->arena.is_exhausted ? ERR_NOMEM : r;
 }
 
+void import_set_reset(struct import_set *set)
+{
+    for (struct import_file *f = set->at; f < set->at + set->n; f++) {
+        (void)plan_free(f->plan);
+        (void)plan_free(f->router);
+        *f = (struct import_file){
+            .name = f->name,
+            .text = f->text,
+            .older = f->older,
+            .buffers = { f->buffers[0], f->buffers[1] },
+            .kind = f->kind,
+            .columns = f->columns,
+            .refusal = f->buffers[0] == NULL ? f->refusal : NULL
+        };
+    }
+    set->plan = plan_free(set->plan);
+    set->main = NULL;
+    set->name = NULL;
+    set->sample.n = 0;
+    set->lacks_charset = false;
+}
+
 void import_set_deinit(struct import_set *set)
 {
+    import_set_reset(set);
     for (unsigned i = 0; i < set->n; i++) {
-        set->at[i].plan = plan_free(set->at[i].plan);
-        set->at[i].router = plan_free(set->at[i].router);
         free(set->at[i].buffers[0]);
         free(set->at[i].buffers[1]);
     }
-    set->plan = plan_free(set->plan);
     arena_deinit(&set->arena);
 }

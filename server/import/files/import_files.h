@@ -28,8 +28,9 @@ struct import_file {
     const char *name;
     struct bytes text;             /* as config_read_text() gives it */
     struct bytes older;            /* the older leases of Kea that lie beside this file */
-    uint8_t *buffers[2];           /* of these two, if import_set_deinit() is to free them */
+    uint8_t *buffers[2];           /* of these two or @table, for import_set_deinit() to free */
     const struct recognised *kind; /* what recognise_file() says of @text */
+    const char *columns;           /* of a table, as a person has chosen them; or NULL */
 
     /* The results. The caller may refuse a file beforehand. */
     const char *refusal;   /* the cause; NULL: the file is taken */
@@ -39,6 +40,8 @@ struct import_file {
     struct plan *plan;   /* its leases or reservations, with their notes; or NULL */
     struct plan *router; /* what the second router serves itself; or NULL */
     bool is_table;       /* a CSV file, which the node reads */
+    struct bytes table;  /* its text in UTF-8 */
+    bool lacks_columns;  /* a person has yet to choose among its columns */
     unsigned n_leases, n_reservations;
 };
 
@@ -51,7 +54,8 @@ struct import_set {
     const struct import_file *main; /* NULL: no file gives settings */
     struct plan *plan;              /* the settings, keys and notes; without @main, no networks */
     const char *name;               /* the file of those of its notes that name none */
-    struct charset_choice charset;
+    struct charset_sample sample;   /* of the texts that are not UTF-8 */
+    bool lacks_charset;             /* so no other result is fit for use */
 };
 
 /*
@@ -63,6 +67,10 @@ int import_files(
     struct import_set *set,
     const struct import_format *format,
     const struct import_options *options);
+
+/* Drops the results, so that the files can be imported again. Those that could not be read stay
+ * refused. */
+void import_set_reset(struct import_set *set);
 
 void import_set_deinit(struct import_set *set);
 

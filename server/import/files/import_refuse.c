@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/printable.h"
-#include "base/utf8.h"
 
 enum { REFUSAL_MAX = 1024, QUOTED_MAX = 64 };
 
@@ -114,11 +113,6 @@ void import_refuse_other(struct import_set *set, struct import_file *file)
 
     const unsigned number = recognise_first_line(file->text, &line);
 
-    if (!utf8_is_valid(line)) {
-        line = bytes_slice(line, 0, QUOTED_MAX);
-        line = bytes_of_text(
-            plan_decode(set->plan, line, charset_choice_guess(charset_choice_votes(line))));
-    }
     import_refuse(
         set,
         file,

@@ -17,8 +17,6 @@ enum { LINES_MAX = 5000, MARK_MAX = 256 };
 #define LEASES(name, text)        .type = RECOGNISED_LEASES, .format = (name), .what = (text)
 #define UNUSABLE(text)            .type = RECOGNISED_UNUSABLE, .what = (text)
 
-#define ADD_HEADER "if it is a table of reservations, begin it with a row like address,mac,hostname"
-
 /* clang-format off */
 static const struct recognised kinds[] = {
     { CONFIGURATION("rsc", "a RouterOS export"),
@@ -72,11 +70,8 @@ static const struct recognised kinds[] = {
     { CONFIGURATION("kea", "the server DUID of Kea"), .is_vague = true,
       .marks = MAC ":" OCTET "*\n000[1-4]" OCTET OCTET OCTET OCTET "*\n" },
     { CONFIGURATION("dnsmasq", "a list of hosts or options for dnsmasq"), .is_vague = true,
-      .instead = ADD_HEADER,
+      .instead = "if it is a table of reservations, begin it with a row like address,mac,hostname",
       .marks = MAC "[, \t]*\nid:*,*\ntag:*,*\noption:*,*\noption6:*,*\n" },
-    { UNUSABLE("a list of MAC addresses without a header"), .is_vague = true,
-      .instead = ADD_HEADER,
-      .marks = "*[,;\t]" MAC "*\n" MAC ";*\n" },
 };
 
 static const struct { const char *format, *marks; } subnets[] = {

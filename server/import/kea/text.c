@@ -109,7 +109,7 @@ static const char *unescaped(struct reading *r, struct bytes quoted)
     if (json_is_string(value)) {
         text = plan_decode(
             r->plan, bytes_of(json_string_value(value), json_string_length(value)), r->charset);
-    } else {
+    } else if (!r->plan->lacks_charset) { /* else go on, to collect the samples */
         fail(r, "a text that is whole");
     }
     json_decref(value);

@@ -1,9 +1,8 @@
-#include <iconv.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/utf8.h"
-#include "server/config/charset_choice.h"
+#include "server/config/read_file.h"
 #include "server/import/plan/plan.h"
 
 /* Converts text of an imported file, in any encoding, to UTF-8 that is safe to print. */
@@ -45,29 +44,18 @@ const char *plan_decode(struct plan *p, struct bytes b, const char *charset)
         return without_controls(p, b);
     }
 
-    iconv_t from = iconv_open("UTF-8", charset);
-    size_t size = b.n * 4;
-    char *out = from == (iconv_t)-1 ? NULL : malloc(size);
-    const char *text = NULL;
+    struct plan *whole = plan_is_ipv6(p) ? p->first : p;
+    uint8_t *recoded = NULL;
+    size_t n = 0;
 
-    if (out != NULL) {
-        char *in = (char *)(uintptr_t)b.at; /* iconv() does not write to it */
-        char *end = out;
-        size_t n = b.n;
+    charset_sample_add(&whole->sample, b);
+    if (charset == NULL || config_recode(charset, b, &recoded, &n) != 0) {
+        whole->lacks_charset = true;
+        return plan_printable(p, b);
+    }
 
-        if (iconv(from, &in, &n, &end, &size) != (size_t)-1) {
-            text = without_controls(p, bytes_of(out, (size_t)(end - out)));
-        }
-    }
-    free(out);
-    if (from != (iconv_t)-1) {
-        (void)iconv_close(from);
-    }
-    text = text != NULL ? text : plan_printable(p, b);
-    p = plan_is_ipv6(p) ? p->first : p;
-    p->charset_votes += charset_choice_votes(b);
-    if (charset_choice_is_better(b, p->recoded)) {
-        p->recoded = arena_copy(&p->arena, b);
-    }
+    const char *text = without_controls(p, bytes_of(recoded, n));
+
+    free(recoded);
     return text;
 }

@@ -10,6 +10,7 @@
 #include "base/own.h"
 #include "proto/dhcp/option.h"
 #include "proto/identifier.h"
+#include "server/config/charset_choice.h"
 #include "server/import/plan/name_index.h"
 
 /*
@@ -334,8 +335,8 @@ struct plan {
     bool gave_own_router, gave_own_dns; /* the old server named itself as these by default */
     struct plan_name *without_dns;      /* the subnets that the old server gave no DNS on purpose */
     struct name_index static_leases;    /* all that the exports have, by rsc_lease_key() */
-    struct bytes recoded;               /* the text that best shows an encoding other than UTF-8 */
-    int64_t charset_votes;              /* of all such texts; see charset_choice_votes() */
+    struct charset_sample sample;       /* of the texts that are not UTF-8 */
+    bool lacks_charset;                 /* one of them could not be decoded */
     struct name_index exported_members; /* of an export: see export_condition() */
     struct plan_piece *pieces;
     const char *name;              /* of the first file; may be NULL */
@@ -369,8 +370,9 @@ __attribute__((format(printf, 2, 0))) const char *plan_text_of(
 /* Returns @b as a string, with every byte outside printable ASCII escaped as \xNN. */
 const char *plan_printable(struct plan *p, struct bytes b);
 
-/* Returns @b as UTF-8 without control characters. Invalid UTF-8 is converted from @charset (an
- * iconv name); if that fails too, it is escaped as by plan_printable(). */
+/* Returns @b as UTF-8 without control characters. Invalid UTF-8 is converted from @charset, an
+ * iconv name. If that is NULL or fails, it sets p->lacks_charset, and escapes @b as
+ * plan_printable() does. */
 const char *plan_decode(struct plan *p, struct bytes b, const char *charset);
 
 /* Adds a note to the import report, for @line of the current file. Notes of the IPv6 plan go to the

@@ -21,8 +21,8 @@ enum { DEPTH_MAX = 64 };
 struct reading {
     struct plan *plan;
     XML_Parser parser;
-    const char *charset; /* NULL: the text is UTF-8 */
-    bool is_declared;    /* the document declares the charset */
+    bool is_utf8;
+    const char *charset; /* of other text; NULL: not stated */
     unsigned first_line;
     struct tree *root, *open;
     unsigned depth;
@@ -68,7 +68,7 @@ static bool is_space(uint8_t c)
 /* Line breaks become spaces, because some lists use them as separators. */
 static const char *take_text(struct reading *r)
 {
-    size_t n = r->charset == NULL ? r->n : octets_of(r->text, r->n);
+    size_t n = r->is_utf8 ? r->n : octets_of(r->text, r->n);
     size_t from = 0;
 
     while (n > 0 && is_space(r->text[n - 1])) {
@@ -80,11 +80,7 @@ static const char *take_text(struct reading *r)
     for (size_t i = from; i < n; i++) {
         r->text[i] = is_space(r->text[i]) ? ' ' : r->text[i];
     }
-    return n == from ? ""
-                     : plan_decode(
-                           r->plan,
-                           bytes_of(r->text + from, n - from),
-                           r->charset == NULL ? "UTF-8" : r->charset);
+    return n == from ? "" : plan_decode(r->plan, bytes_of(r->text + from, n - from), r->charset);
 }
 
 static void on_text(void *data, const XML_Char *text, int length)
@@ -169,7 +165,7 @@ static void on_declaration(
     void *data, const XML_Char *version, const XML_Char *encoding, int is_alone)
 {
     struct reading *r = data;
-    iconv_t from = r->charset == NULL || encoding == NULL || strcasecmp(encoding, "UTF-8") == 0
+    iconv_t from = r->is_utf8 || encoding == NULL || strcasecmp(encoding, "UTF-8") == 0
                        ? (iconv_t)-1
                        : iconv_open("UTF-8", encoding);
 
@@ -178,7 +174,6 @@ static void on_declaration(
     if (from != (iconv_t)-1) {
         (void)iconv_close(from);
         r->charset = plan_text(r->plan, "%s", encoding);
-        r->is_declared = true;
     }
 }
 
@@ -196,7 +191,7 @@ static bool read_all(struct reading *r, struct bytes text)
 
 struct tree *xml_parse(struct plan *p, struct bytes text, const char *charset)
 {
-    struct reading r = { .plan = p, .first_line = 1 };
+    struct reading r = { .plan = p, .charset = charset, .first_line = 1 };
     bool is_read = false;
 
     while (text.n > 0 && is_space(text.at[0])) { /* expat wants the declaration at the start */
@@ -204,9 +199,8 @@ struct tree *xml_parse(struct plan *p, struct bytes text, const char *charset)
         text = bytes_slice(text, 1, SIZE_MAX);
     }
     /* The file may have been converted since its encoding was declared, so valid UTF-8 wins. */
-    r.charset = utf8_is_valid(text) ? NULL : charset;
-    r.parser =
-        text.n > INT32_MAX ? NULL : XML_ParserCreate(r.charset == NULL ? "UTF-8" : "ISO-8859-1");
+    r.is_utf8 = utf8_is_valid(text);
+    r.parser = text.n > INT32_MAX ? NULL : XML_ParserCreate(r.is_utf8 ? "UTF-8" : "ISO-8859-1");
     if (r.parser == NULL) {
         p->arena.is_exhausted = true;
         return NULL;
@@ -219,11 +213,6 @@ struct tree *xml_parse(struct plan *p, struct bytes text, const char *charset)
             line_of(&r),
             "no XML: %s; nothing is made of the file",
             r.refused != NULL ? r.refused : XML_ErrorString(XML_GetErrorCode(r.parser)));
-    }
-    if (r.is_declared) {
-        p->recoded =
-            bytes_of(NULL, 0); /* the file declares its charset, so no need to ask the user */
-        p->charset_votes = 0;
     }
     XML_ParserFree(r.parser);
     free(r.text);

@@ -7,9 +7,12 @@ find_package(Threads REQUIRED)
 # Formats that the command line shares with the API: reservations as CSV and as JSON, and the
 # child process that runs an operator's SQL statement.
 add_library(api_formats STATIC
+  reservations/charset_json.c
   reservations/csv_columns.c
   reservations/csv_damage.c
-  reservations/csv_guess.c
+  reservations/csv_header.c
+  reservations/csv_headings.c
+  reservations/csv_question.c
   reservations/csv_read.c
   reservations/csv_write.c
   reservations/reservation_csv.c

@@ -33,6 +33,7 @@ add_library(ctl STATIC
   api/settings_text.c
   api/stored_reservations.c
   import/import.c
+  import/import_ask.c
   import/import_compare.c
   import/import_file.c
   import/import_keys.c

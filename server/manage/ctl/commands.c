@@ -50,13 +50,14 @@ const struct ctl_command ctl_commands[] = {
                 "of import and lease import, or a CSV file of reservations, in any order. Or give "
                 "one network.yaml, whose text becomes the first settings.\n\n"
                 "It prints what clients will get, and asks what the files leave open. Without a terminal "
-                "it only warns of that; --router, --dns and --charset answer such questions.\n\n"
+                "it only warns of that; --router and --dns answer such questions. It stops at an "
+                "unknown encoding or column, and prints the --charset or --columns to add.\n\n"
                 "While another DHCP server answers, it stops before the settings, unless you add "
                 "--force. Turn that server off, and run the same command again. leasehold node invite "
                 "adds more nodes, before or after.\n\n"
                 "The settings get pair-serves-alone: yes unless you decline. It takes effect while exactly two nodes vote.",
         .options = OPTIONS(OPT(INTERFACE), OPT(POOL), OPT(ROUTER), OPT(DNS), OPT(SUBNET6), OPT(ROUTER6), OPT(NAMES),
-                   OPT(PAIR_SERVES_ALONE), OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(CHARSET)),
+                   OPT(PAIR_SERVES_ALONE), OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(CHARSET), OPT(COLUMNS)),
         .run = ctl_setup,
     },
     {
@@ -191,12 +192,13 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "FILE",
         .text = "add or change the reservations of a CSV file: all of them, or none",
         .more = "The file is from reservation export, or from a spreadsheet whose header names "
-                "columns like IP address, MAC address, Host name and Comment. If a row is "
+                "columns like IP address, MAC address, Host name and Comment. If the encoding or "
+                "a column is unclear, the command asks, or prints the option to add. If a row is "
                 "refused, the command names its line and imports nothing, unless you add "
                 "--partial. It shows how rows differ from their reservations, and applies that "
                 "only with --update. It removes no reservation. IMPORT.md in "
                 "/usr/share/doc/leasehold has the details.",
-        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(EDIT_SETTINGS)),
+        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(COLUMNS), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(EDIT_SETTINGS)),
         .run = ctl_reservation_import_csv,
     },
     {

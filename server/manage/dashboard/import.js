@@ -3,9 +3,10 @@
 
 import { toNumber, toSubnet } from "./address.js";
 import { ask, ifMatch } from "./ask.js";
-import { at, h } from "./dom.js";
+import { at, button, h } from "./dom.js";
 import { changesOf } from "./import_changes.js";
-import { askForColumn } from "./import_columns.js";
+import { charsetField } from "./import_charset.js";
+import { addressColumns, columnFields } from "./import_columns.js";
 import { askMap, cellsOf, picture } from "./map.js";
 import { effectOf, namesOf } from "./review.js";
 import { ASKS, explain, field, propose, tell } from "./tell.js";
@@ -26,7 +27,9 @@ import { count, listed, plural, prose, sentence } from "./words.js";
 
 /**
  * @typedef {{address: string, to: string, hostname: ?string}} Hit
- * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], index: number, etag?: number}} Outcome
+ * @typedef {import("./import_columns.js").Table} Table
+ * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], index: number, etag?: number} & Table}
+ *   Outcome
  * @typedef {{name: string, body: Blob, charset: string, columns: string}} Upload
  */
 
@@ -279,8 +282,10 @@ async function review(upload, trial, input) {
     return ASKS;
   }
   /** @type {HTMLDialogElement} */ (at("ask")).close();
+  const choose = (upload.columns !== "" || trial.outcome.columns.some((column) => !column.key))
+    && h("p", {}, button("Choose columns", () => askForColumns(upload, trial.outcome)));
   if (added.length + changed.length === 0) {
-    explain("Nothing to import", ...says, body);
+    explain("Nothing to import", ...says, choose, body);
     return ASKS;
   }
   const rows = plural(added.length + changed.length, "row");
@@ -289,7 +294,7 @@ async function review(upload, trial, input) {
   propose({
     title: hits.length > 0 ? `${title}: ${effectOf({ moves: hits.length })}` : title,
     says,
-    fields: [body,
+    fields: [choose, body,
       changed.length > 0 && h("p", { class: "quiet" }, "To go back, import an earlier export."),
       refused.length > 0 && field(others, { name: "partial", type: "checkbox", required: true })],
     verb: "Import",
@@ -299,8 +304,49 @@ async function review(upload, trial, input) {
   return ASKS;
 }
 
+/* --- the questions --- */
+
 /**
- * Reviews the file, once the person has chosen among the columns that could be meant.
+ * @param {Upload} upload
+ * @param {import("./import_charset.js").Charset[]} charsets
+ */
+function askForCharset(upload, charsets) {
+  let charset = "";
+  const choices = h("div", { class: "stack" }, charsetField(charsets, undefined, (chosen) => {
+    charset = chosen;
+  }));
+  /** @type {HTMLDialogElement} */ (at("ask")).close();
+  propose({
+    title: "Which of these reads right?",
+    says: [[h("b", {}, upload.name), upload.charset ? ` has text that is not in ${upload.charset}.`
+      : " does not name the encoding of its text."]],
+    fields: [choices],
+    verb: "Review",
+    act: () => read({ ...upload, charset }, choices),
+  });
+}
+
+/**
+ * @param {Upload} upload
+ * @param {Table} table
+ */
+function askForColumns(upload, table) {
+  const { fields, choices } = columnFields(table, upload.columns);
+  const anew = h("input", { type: "checkbox" });
+  /** @type {HTMLDialogElement} */ (at("ask")).close();
+  propose({
+    title: table.rivals?.title ?? "Choose columns",
+    says: [["In ", h("b", {}, upload.name),
+      ", a column that is not chosen, and has no known heading, is ignored."]],
+    fields: [!table.rivals && addressColumns(table), fields,
+      upload.columns !== "" && field("Forget my earlier choices", { name: "anew" }, anew)],
+    verb: "Review",
+    act: () => read({ ...upload, columns: anew.checked ? "" : choices() }, fields[0]),
+  });
+}
+
+/**
+ * Reviews the file, once the person has answered what the node asks about it.
  * @param {Upload} upload
  * @param {Element} input as for review()
  * @returns {Promise<unknown>}
@@ -309,32 +355,33 @@ async function read(upload, input) {
   try {
     return await review(upload, await tryOut(upload), input);
   } catch (error) {
-    if (!error.problem?.rivals || !input.closest("dialog[open]")) {
+    const { charsets, rivals } = error.problem ?? {};
+    if (!(charsets || rivals) || !input.closest("dialog[open]")) {
       throw error;
     }
-    /** @type {HTMLDialogElement} */ (at("ask")).close();
-    askForColumn(upload.name, error.problem.rivals,
-      (choice, select) => read({ ...upload, columns: `${upload.columns},${choice}` }, select));
+    if (charsets) {
+      askForCharset(upload, charsets);
+    } else {
+      askForColumns(upload, error.problem);
+    }
     return ASKS;
   }
 }
 
 export function askToImport() {
   const input = h("input", { type: "file", accept: ".csv,.tsv,.txt,text/csv" });
-  const charset = { name: "charset", pattern: "[\\w.:\\-]*", placeholder: "automatic" };
   propose({
     title: "Import reservations",
     says: [["Choose a CSV file whose header names its columns, such as ",
       h("code", {}, "IP address, MAC address, Name, Comment"),
       ", or an export that you have edited. You see what it does before anything changes."]],
-    fields: [field("CSV file", { name: "file", required: true }, input),
-      field("Character set, if it is not Unicode", charset)],
+    fields: [field("CSV file", { name: "file", required: true }, input)],
     verb: "Review",
-    async act(/** @type {{charset: string}} */ values) {
+    async act() {
       const [file] = input.files;
       // A copy, so that the import has the bytes of the review, even if the file is saved again.
       const body = new Blob([await file.arrayBuffer()]);
-      return read({ name: file.name, body, charset: values.charset, columns: "ask" }, input);
+      return read({ name: file.name, body, charset: "", columns: "" }, input);
     },
   });
 }

@@ -126,11 +126,11 @@ function switchTask() {
   const override = h("div", { hidden: true }, field("Start anyway", { name: "force" }, force));
   const work = async () => {
     await plan.checked;
-    if (plan.settings === "") {
-      throw new Error("first correct the error under \"Network\"");
-    }
     if (plan.undecided !== "") {
       throw new Error(`first decide this under "Network": ${plan.undecided}`);
+    }
+    if (plan.settings === "") {
+      throw new Error("first correct the error under \"Network\"");
     }
     if (unsavedIn(receiverPlace)) {
       throw new Error("first save or clear what you have typed under \"Who is notified\"");

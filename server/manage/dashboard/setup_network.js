@@ -156,6 +156,10 @@ function show(result) {
       answers[id] ||= more[id];
     })),
     remove: (name) => review(() => forget(name)),
+    columnsOf: (name) => plan.files.find((file) => file.name === name)?.columns ?? "",
+    chooseColumns: (name, columns) => review(() => {
+      plan.files = plan.files.map((file) => (file.name === name ? { ...file, columns } : file));
+    }),
   };
   plan.settings = result.subnets ? result.settings : "";
   plan.undecided =
@@ -169,7 +173,7 @@ function show(result) {
   draw(origin, `Leasehold starts with ${edited ? "your edited" : source} settings, and with `,
     result.leases > 0 ? plural(result.leases, "old lease") : "no old leases", ".");
   origin.closest("form")?.querySelector("[role=alert]")?.replaceChildren(); // is about older ones
-  text.value = result.settings;
+  text.value = result.settings ?? edited; // there are none while the encoding is open
   pairChoice.disabled = edited !== "";
   pairChoice.checked = edited === "" ? answers[PAIR_KEY] !== "no" : hasPairKey(edited);
   questions.hidden = !result.suggested;
@@ -177,7 +181,7 @@ function show(result) {
   draw(summary,
     reviewOf(result, replies, [!questions.hidden && prefixOffer(result.answers),
       result.leases > 0 && settled(`${plural(result.leases, "lease")} to take over`)]),
-    !result.subnets && firstError(result.report),
+    !result.subnets && result.settings !== undefined && firstError(result.report),
     result.report.length > 0 && folded("Full report", report(result.report)));
 }
 

@@ -10,7 +10,12 @@ import { sentence } from "./words.js";
 const STEP_PATIENCE_MS = 310000;
 const UPLOAD_MAX_MB = 20;
 
-/** @typedef {{ name: string, content: string }} Upload its content is in base64 */
+/**
+ * @typedef {object} Upload
+ * @property {string} name
+ * @property {string} content in base64
+ * @property {string} [columns] of a table, as a person has chosen them
+ */
 
 export const VERBATIM = { autocapitalize: "none", autocorrect: "off", spellcheck: "false" };
 

@@ -2,6 +2,8 @@
 
 import { button, h } from "./dom.js";
 import { changesOf, cardsOf } from "./gets.js";
+import { charsetField } from "./import_charset.js";
+import { addressColumns, columnFields } from "./import_columns.js";
 import { nodeTitle } from "./nodes.js";
 import { folded, VERBATIM } from "./setup_parts.js";
 import { state } from "./state.js";
@@ -10,7 +12,6 @@ import { withNames } from "./verbatim.js";
 import { plural, sentence } from "./words.js";
 
 const SHOWN = 12; // questions
-const CHOICES_SHOWN = 3;
 
 /**
  * @typedef {object} Question
@@ -24,13 +25,16 @@ const CHOICES_SHOWN = 3;
  * @property {string} [error] of an invalid one
  * @property {string} [file] that is refused
  * @property {{ file: string, name?: string, delay: string }} [backup] the router that waited
- * @property {{ value: string, label: string, sample: string }[]} [choices]
+ * @property {import("./import_charset.js").Charset[]} [choices]
+ * @property {import("./import_columns.js").Table & { file: string }} [table]
  *
  * @typedef {object} Replies
  * @property {Record<string, string>} given the answers so far, also invalid ones
  * @property {(answers: Record<string, string>) => unknown} answer
  * @property {(answers: Record<string, string>) => unknown} fillIn keeps what was just typed
  * @property {(name: string) => unknown} remove takes a file away
+ * @property {(name: string) => string} columnsOf a table, as chosen so far
+ * @property {(name: string, columns: string) => unknown} chooseColumns
  */
 
 /** @param {Question} q */
@@ -49,15 +53,19 @@ function textField(q, { given, answer }) {
 }
 
 /** @type {(q: Question, replies: Replies) => unknown} */
-function choiceField(q, { answer }) {
-  const chosen = q.answer ?? q.suggestion;
-  const rows = q.choices.map(({ value, label, sample }) => h("p", { class: "check" },
-    h("input", { id: `choice-${value}`, type: "radio", name: q.id, checked: value === chosen,
-      onclick: () => answer({ [q.id]: value }) }),
-    h("label", { for: `choice-${value}` }, h("span", {}, sample), " ", h("small", {}, label))));
-  const upToChosen = q.choices.findIndex((c) => c.value === chosen) + 1;
-  const rest = rows.splice(Math.max(CHOICES_SHOWN, upToChosen));
-  return [rows, rest.length > 0 && folded("Other encodings", rest)];
+const choiceField = (q, { answer }) =>
+  charsetField(q.choices, q.answer, (charset) => answer({ [q.id]: charset }));
+
+/** @type {(q: Question, replies: Replies) => unknown} */
+function tableFields({ table }, { columnsOf, chooseColumns }) {
+  const before = columnsOf(table.file);
+  const { fields, choices } = columnFields(table, before, `-${encodeURIComponent(table.file)}`);
+  return [
+    table.rivals ? h("p", {}, h("b", {}, table.rivals.title)) : addressColumns(table),
+    fields,
+    h("p", { class: "row" },
+      button("Use these columns", () => chooseColumns(table.file, choices())),
+      before !== "" && button("Forget my choices", () => chooseColumns(table.file, ""), "plain"))];
 }
 
 /**
@@ -106,6 +114,7 @@ function questionCard(q, replies) {
     h("strong", {}, q.title),
     h("p", {}, sentence(q.text)),
     q.file && h("p", {}, button(`Remove ${q.file}`, () => replies.remove(q.file))),
+    q.table && tableFields(q, replies),
     q.label && (q.choices ? choiceField : textField)(q, replies));
 }
 
@@ -113,7 +122,8 @@ function questionCard(q, replies) {
 function decisions(questions, replies) {
   const others = questions.filter((q) => !isOfBackup(q));
   const open = others.filter(isOpen);
-  const decided = others.filter((q) => !isOpen(q));
+  const decided = others.filter((q) => !isOpen(q) && !q.table);
+  const tables = others.filter((q) => !isOpen(q) && q.table);
   const suggested = open.filter((q) => q.label && q.suggestion && !q.error);
   const useAll = () =>
     replies.fillIn(Object.fromEntries(suggested.map((q) => [q.id, q.suggestion])));
@@ -124,6 +134,8 @@ function decisions(questions, replies) {
       && h("div", { class: "tiles" }, open.slice(0, SHOWN).map((q) => questionCard(q, replies))),
     open.length > SHOWN && h("p", {}, `${plural(open.length - SHOWN, "more question")} to come.`),
     questions.filter(isOfBackup).map((q) => backupCard(q, replies)),
+    tables.length > 0
+      && folded("Columns of the tables", tables.map((q) => questionCard(q, replies))),
     decided.length > 0 && folded("Your answers", decided.map((q) => questionCard(q, replies)))];
 }
 

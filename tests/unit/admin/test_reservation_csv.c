@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/strbuf.h"
 #include "server/manage/admin/reservations/reservation_csv.h"
 #include "support/test.h"
 
@@ -15,14 +16,14 @@
     "\"hw-address\":[\"" MAC "\"]}"
 
 /* Returns the notes or the error of the file, and the line and the fields or error of each row. */
-static const char *read_all(const char *text, bool wants_notes)
+static const char *read_with(const char *text, const char *choices, bool wants_notes)
 {
     static char all[2048];
     FILE *to = fmemopen(all, sizeof all, "w");
     json_t *notes = json_array();
     struct reservation_csv csv;
     struct reservation_csv_row row;
-    json_t *fault = reservation_csv_begin(&csv, bytes_of_text(text), 0, notes);
+    json_t *fault = reservation_csv_begin(&csv, bytes_of_text(text), choices, notes);
 
     all[0] = '\0';
     for (size_t i = 0; wants_notes && i < json_array_size(notes); i++) {
@@ -47,6 +48,11 @@ static const char *read_all(const char *text, bool wants_notes)
     return all;
 }
 
+static const char *read_all(const char *text, bool wants_notes)
+{
+    return read_with(text, NULL, wants_notes);
+}
+
 TEST(a_table_as_people_save_it_is_read_like_a_clean_one)
 {
     static const char *const files[] = {
@@ -68,9 +74,12 @@ TEST(a_table_as_people_save_it_is_read_like_a_clean_one)
         "Name;Fixed IP;MAC;Comment\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
         "Name;Адрес;Маска;Шлюз;MAC-адрес;Notes\nprinter;10.0.0.5;255.0.0.0;10.0.0.1;" MAC
         ";floor 2, left\n",
-        "Name;IP-Adresse;Gerät;Notes\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
-        "Hostname;Host;MAC;Notes\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
-        "Name;;MAC;Notes\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "ИМЯ;IP-АДРЕС;МАС-адрес;Примечание\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "Name;IP-Adresse;MAC-Adresse;Bemerkung\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "Nom;Adresse IP;Adresse MAC;Commentaire\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "NOMBRE;DIRECCIÓN IP;DIRECCIÓN MAC;NOTAS\nprinter;10.0.0.5;" MAC ";floor 2, left\n",
+        "Name;IP;Switch IP;MAC;BSSID;Serial;Notes\nprinter;10.0.0.5;10.0.0.2;" MAC
+        ";02:00:00:00:00:09;123456789012;floor 2, left\n",
         "address,network,subnet,mac,hostname,comment\n\"10.0.0.5,,," MAC
         ",printer,\"\"floor 2, left\"\"\"\r\n",
     };
@@ -110,159 +119,146 @@ TEST(the_tables_of_other_commands_and_of_windows_are_read)
         "{\"address\":\"10.0.0.5\",\"hw-address\":\"" MAC "\"}");
 }
 
-TEST(no_address_is_lost_under_an_unknown_heading)
-{
-    assert_string_equal(
-        read_all("Имя;Адрес;MAC\nx;;" MAC "\ny;192168100200;\n", false),
-        "{\"hw-address\":[\"" MAC "\"]}{\"address\":\"192.168.100.200\"}");
-    assert_string_equal(
-        read_all("name;v4;v6;mac\n;10.0.0.500;2001:db8::5;" MAC, false),
-        "{\"address\":\"10.0.0.500\",\"address6\":[\"2001:db8::5\"],\"hw-address\":[\"" MAC "\"]}");
-    assert_string_equal(
-        read_all("name,mac,Gateway,Room\n," MAC ",10.0.0.1,1.2\n", false),
-        "{\"hw-address\":[\"" MAC "\"]}");
-}
-
 #define MAC2 "02:00:00:00:00:02"
-#define PC   "{\"hostname\":\"pc\",\"hw-address\":[\"" MAC "\"]}"
+#define HOST "{\"address\":\"10.0.0.5\",\"hostname\":\"pc\",\"hw-address\":[\"" MAC "\"]}"
 
-TEST(a_column_that_a_table_can_do_without_does_not_spoil_it)
+TEST(the_lists_of_other_servers_and_of_the_dashboard_need_no_question)
 {
-    static const struct {
-        const char *file, *read;
-    } rows[] = {
-        { "name,mac,LAN MAC,MAC 1\npc," MAC "," MAC2 ",x\n",          PC                                            },
-        { "name,mac,MAC 2\npc," MAC ",#N/A\n,," MAC2 "\n",            PC                                            },
-        { "name,mac,MAC 2\npc," MAC "," MAC "\n",                     PC                                            },
-        { "name,mac,MAC 2\npc,," MAC "\n",                            PC                                            },
-        { "name,mac,Last IP\npc," MAC ",10.0.0.5\n",                  PC                                            },
-        { "name,mac,Fixed IP\npc," MAC ",none\n,,10.0.0.5\n",         PC                                            },
-        { "name,mac,via\npc," MAC ",10.0.0.1\npc," MAC ",10.0.0.1\n", PC PC                                         },
-        { "name,mac,info\npc," MAC ",10.0.0.1\npc," MAC ",a\n,,b\n",  PC PC                                         },
-        { "subnet,name,mac,seen\neverywhere,pc," MAC ",10.0.0.5\n",   PC                                            },
-        { "name,duid,MAC 1,MAC 2\npc,0001," MAC "," MAC2,
-         "{\"duid\":\"0001\",\"hostname\":\"pc\"}"                                                                  },
-        { "name,duid,mac,MAC 2\npc,0001,," MAC2,                      "{\"duid\":\"0001\",\"hostname\":\"pc\"}"     },
-        { "ip,MAC 2,MAC 1\n," MAC2 "," MAC,                           "{\"hw-address\":[\"" MAC "\",\"" MAC2 "\"]}" },
-        { "name,mac,seen,Fixed IP\n," MAC ",10.0.0.5,10.0.0.6\n",
-         "{\"address\":\"10.0.0.6\",\"hw-address\":[\"" MAC "\"]}"                                                  },
+    static const char *const files[] = {
+        "Client IP Address,Name,Lease Expiration,Type,Unique ID,Description\r\n"
+        "10.0.0.5,pc,Reservation (active),DHCP,020000000001,\r\n",
+        "IPAddress,ScopeId,AddressState,ClientId,HostName,ServerIP,PSComputerName\n"
+        "10.0.0.5,10.0.0.0,Active,02-00-00-00-00-01,pc,10.0.0.2,10.0.0.2\n",
+        "ip_address,hw_address,hostname,description,option_data\n10.0.0.5," MAC ",pc,,10.0.0.1\n",
+        "address,hwaddr,client_id,valid_lifetime,expire,subnet_id,hostname,state\n"
+        "10.0.0.5," MAC ",,3600,1700100200,1,pc,0\n",
+        "Address,MAC Address,Server,Active Address,Active MAC Address,Host Name\n"
+        "10.0.0.5," MAC ",dhcp1,10.0.0.105," MAC ",pc\n",
+        "name,address,hw_address,port,addresses6,hostname,leased_address\n" MAC ",10.0.0.5," MAC
+        "," MAC2 ",2001:db8::5,pc,10.0.0.105\n",
+        "address,hw_address,hostname,relay,vendor_class\n10.0.0.5," MAC ",pc,10.0.0.1,x 1.2.3.4\n",
     };
 
-    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
-        assert_string_equal(read_all(rows[i].file, false), rows[i].read);
+    for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
+        const char *read = read_all(files[i], false);
+
+        if (strstr(read, "{\"address\":\"10.0.0.5\",\"hostname\":\"pc\",") != read ||
+            strstr(read, MAC) == NULL) {
+            fail_msg("%s: %s", files[i], read);
+        }
     }
 }
 
-/* Returns a table of two hosts with @headings. In the second column, the first host has what is
- * meant; in the third, it has something else of the same kind. */
-static const char *table_of(const char *headings, bool of_macs)
+TEST(a_second_mac_address_joins_the_first)
+{
+    static const struct {
+        const char *file, *macs;
+    } rows[] = {
+        { "ip,MAC 2,MAC 1\n," MAC2 "," MAC,       "[\"" MAC "\",\"" MAC2 "\"]" },
+        { "client,MAC 2\n" MAC "," MAC2,          "[\"" MAC "\",\"" MAC2 "\"]" },
+        { "mac,MAC 2\n" MAC ",02-00-00-00-00-01", "[\"" MAC "\"]"              },
+        { "mac,MAC 2\n" MAC ",none",              "[\"" MAC "\"]"              },
+        { "mac,MAC 2\n," MAC,                     "[\"" MAC "\"]"              },
+        { "ip,Wi-Fi MAC\n," MAC,                  "[\"" MAC "\"]"              },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        assert_non_null(strstr(read_all(rows[i].file, false), rows[i].macs));
+    }
+}
+
+/* Returns the question about @file: the choice for each column, and then the suggestion. */
+static const char *question_of(const char *file, const char *choices)
 {
     static char text[256];
+    struct strbuf out = strbuf_of(text, sizeof text);
+    struct reservation_csv csv;
 
-    (void)snprintf(
-        text,
-        sizeof text,
-        of_macs ? "IP;%s\n10.0.0.5;" MAC ";02:00:00:00:01:01\n;" MAC2 ";02:00:00:00:01:02\n"
-                : "MAC;%s\n" MAC ";10.0.0.5;10.0.1.5\n" MAC2 ";10.0.0.6;10.0.1.6\n",
-        headings);
+    json_decref(reservation_csv_begin(&csv, bytes_of_text(file), choices, NULL));
+
+    json_t *question = reservation_csv_question(&csv);
+    const json_t *columns = json_object_get(question, "columns");
+    const json_t *suggestion = json_object_get(question, "suggestion");
+
+    for (size_t i = 0; i < json_array_size(columns); i++) {
+        strbuf_printf(
+            &out, "%s|", json_string_value(json_object_get(json_array_get(columns, i), "choice")));
+    }
+    if (suggestion != NULL) {
+        strbuf_printf(&out, "%lld", json_integer_value(suggestion));
+    }
+    json_decref(question);
     return text;
 }
 
-TEST(of_two_columns_one_is_taken_only_for_a_reason)
+TEST(addresses_under_an_unknown_heading_are_a_question_that_one_answer_settles)
 {
     static const struct {
-        const char *headings;
-        bool of_macs, is_refused;
+        const char *file, *question, *answer;
     } rows[] = {
-        { "Адрес;Старый IP",          false, false },
-        { "Адрес;СТАРЫЙ IP",          false, false },
-        { "LAN;IP коммутатора",       false, false },
-        { "IP-адрес;iDRAC",           false, false },
-        { "Статический IP;iDRAC",     false, false },
-        { "Server IP;Old IP",         false, false },
-        { "Golden IP;Gateway",        false, false },
-        { "LAN;Last IP",              false, false },
-        { "IP;New IP",                false, false },
-        { "Host IP;iDRAC",            false, false },
-        { "Device IP;iDRAC",          false, false },
-        { "IP устройства;Uplink",     false, false },
-        { "Адрес;LAN",                false, false },
-        { "HostIPv4;Last IP",         false, false },
-        { "Fixed IP;Server IP",       false, false },
-        { "eth0;BMC IP",              false, true  },
-        { "LAN;IPMI address",         false, true  },
-        { "Laserjet;Server IP",       false, true  },
-        { "Server IP;BMC IP",         false, true  },
-        { "LAN;BMC IP",               false, true  },
-        { "LAN;iDRAC",                false, true  },
-        { "Last IP;AP IP",            false, true  },
-        { "Адрес;Текущий IP",         false, true  },
-        { "Device;Старый MAC",        true,  false },
-        { "Физический адрес;BSSID",   true,  false },
-        { "MAC-адрес;BSSID",          true,  false },
-        { "Device MAC address;BSSID", true,  false },
-        { "Host MAC address;AP MAC",  true,  false },
-        { "Server MAC;BMC MAC",       true,  true  },
-        { "eth0;BMC MAC address",     true,  true  },
-        { "Device;MAC точки доступа", true,  true  },
+        { "Name,MAC,LAN\npc," MAC ",10.0.0.5",                  "address:LAN|3",                "address:LAN"                       },
+        { "Name,MAC,Switch IP\npc," MAC ",10.0.0.5",            "address:Switch IP|",           "address:switch-ip"                 },
+        { "Name,MAC,IP шкафа\npc," MAC ",10.0.0.5",             "address:IP шкафа|3",           "address:3"                         },
+        { "Name,MAC,iDRAC,eth0\npc," MAC ",10.0.0.9,10.0.0.5",
+         "address:iDRAC|address:eth0|4",                                                        "address:eth0"                      },
+        { "Name,MAC,IP,Fixed IP\npc," MAC ",10.0.0.9,10.0.0.5",
+         "address:IP|address:Fixed IP|",                                                        "address:Fixed IP"                  },
+        { "Name,MAC,IP,Reserved\npc," MAC ",10.0.0.9,10.0.0.5",
+         "address:IP|address:Reserved|3",                                                       "address:4"                         },
+        { "Name,MAC,IP,Адрес\npc," MAC ",10.0.0.9,10.0.0.5",
+         "address:IP|address:Адрес|3",                                                          "address:Адрес"                     },
+        { "Name,MAC,IP,IP\npc," MAC ",10.0.0.9,10.0.0.5",       "address:3|address:4|",         "address:4"                         },
+        { "Name;;MAC\npc;10.0.0.5;" MAC,                        "address:2|2",                  "address:2"                         },
+        { "Name;2024;MAC\npc;10.0.0.5;" MAC,                    "address:2|2",                  "address:2"                         },
+        { "Name;a, b;MAC\npc;10.0.0.5;" MAC,                    "address:2|2",                  "address:2"                         },
+        { "Hostname;Host;MAC\npc;10.0.0.5;" MAC,                "address:Host|2",               "address:2"                         },
+        { "Name;IP;Gerät\npc;10.0.0.5;" MAC,                    "hw-address:Gerät|3",           "hw-address:Gerät"                  },
+        { "Name,IP,MAC,NIC\npc,10.0.0.5," MAC2 "," MAC,
+         "hw-address:MAC|hw-address:NIC|3",                                                     "hw-address:NIC"                    },
+        { "Name,Host,IP,MAC\nx,pc,10.0.0.5," MAC,               "hostname:Name|hostname:Host|", "hostname:Host"                     },
+        { "Hosts\na;b;c\nfloor 1\n\npc;10.0.0.5;" MAC,
+         "hw-address:c|3",                                                                      "hw-address:c,address:b,hostname:a" },
+        { MAC ",10.0.0.5,10.0.0.1,pc",                          "address:2|address:3|",         "address:2"                         },
+        { MAC "\t10.0.0.5\tpc\t12h",                            "hostname:3|hostname:4|",       "hostname:3"                        },
     };
-
-    static const char first[] = "{\"address\":\"10.0.0.5\",\"hw-address\":[\"" MAC "\"]}";
 
     for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
-        const char *text = table_of(rows[i].headings, rows[i].of_macs);
-        const char *expected = rows[i].is_refused ? "could both be" : first;
-
-        if (strstr(read_all(text, false), expected) == NULL) {
-            fail_msg("%s: %s", rows[i].headings, read_all(text, false));
-        }
-        assert_non_null(strstr(read_all(text, true), strchr(rows[i].headings, ';') + 1));
+        assert_string_equal(question_of(rows[i].file, NULL), rows[i].question);
+        assert_non_null(strstr(read_all(rows[i].file, false), "could be in column"));
+        assert_non_null(strstr(read_with(rows[i].file, rows[i].answer, false), HOST));
     }
-    assert_string_equal(
-        read_all(table_of("IP;New IP", false), true),
-        "column 3, \"New IP\", is ignored, although it could be the address\n");
-    assert_string_equal(
-        read_all("MAC-адрес;Бывший IP\n", true),
-        "column 2, \"Бывший IP\", is read as the address\n");
 }
 
-TEST(a_person_chooses_among_rivals)
+TEST(one_address_anywhere_in_a_column_is_enough)
 {
-    static const char *const wrong[] = {
-        "address:4", "address:", "address:2x", "ip:2", "x:1", "2"
-    };
-    const struct bytes text = bytes_of_text(table_of("LAN;BMC IP", false));
-    struct reservation_csv csv;
-    struct reservation_csv_row row;
-
-    json_decref(reservation_csv_begin_with(&csv, text, ~0u, "ask", NULL));
-
-    json_t *rivals = reservation_csv_rivals(&csv);
-    char *shown = json_dumps(rivals, JSON_COMPACT);
-
     assert_string_equal(
-        shown,
-        "{\"key\":\"address\",\"columns\":[{\"number\":2,\"heading\":\"LAN\",\"example\":\"10.0.0."
-        "5\"},"
-        "{\"number\":3,\"heading\":\"BMC IP\",\"example\":\"10.0.1.5\"}]}");
-    free(shown);
-    json_decref(rivals);
-    assert_null(reservation_csv_begin_with(&csv, text, ~0u, "ask,address:2", NULL));
-    assert_null(reservation_csv_doubt(&csv, "address"));
-    assert_true(reservation_csv_next(&csv, &row));
-    assert_string_equal(json_string_value(json_object_get(row.fields, "address")), "10.0.0.5");
-    json_decref(row.fields);
-    assert_null(reservation_csv_begin_with(&csv, text, 0, "address:0", NULL));
-    assert_false(reservation_csv_has_column(&csv, "address"));
-    json_decref(reservation_csv_begin_with(
-        &csv, bytes_of_text(table_of("Prod;BMC IP", false)), 0, "ask", NULL));
-    assert_string_equal(csv.contested, "address");
-    assert_false(reservation_csv_take_likeliest(&csv, NULL));
-    for (unsigned i = 0; i < ARRAY_LENGTH(wrong); i++) {
-        json_t *fault = reservation_csv_begin_with(&csv, text, 0, wrong[i], NULL);
+        question_of("name,mac,x\n," MAC ",dhcp\n," MAC2 ",10.0.0.500", NULL), "address:x|3");
+    assert_string_equal(question_of("name,mac,x\n," MAC ",fixed (10.0.0.5)", NULL), "address:x|3");
+    assert_string_equal(question_of("name,mac,x\n," MAC ",192168100200", NULL), "address:x|3");
+    assert_string_equal(question_of("ip,x\n10.0.0.5,02000000000a", NULL), "hw-address:x|2");
+    assert_string_equal(question_of("ip,mac,x\n," MAC ",2001:db8::5", NULL), "address6:x|3");
+    assert_string_equal(question_of("mac,notes\n" MAC ",was 10.0.0.5", NULL), "address:notes|");
+    assert_string_equal(question_of("ip,mac,notes\n," MAC ",was 10.0.0.5 ::5", NULL), "");
+    assert_string_equal(
+        question_of("name,mac,Gateway,x,y\n," MAC ",10.0.0.1,255.0.0.0,fe80::1", NULL), "");
+}
 
-        assert_non_null(strstr(json_string_value(fault), "columns: expected"));
-        json_decref(fault);
+TEST(a_choice_names_a_key_and_a_column_of_the_file)
+{
+    static const char file[] = "MAC;LAN;Кто\n" MAC ";10.0.0.5;Big printer\n";
+    static const char *const wrong[] = { "address:4", "address:", "address:-1", "address:WAN",
+                                         "ip:2",      "x:1",      "2" };
+
+    assert_string_equal(read_with(file, "address:0", false), "{\"hw-address\":[\"" MAC "\"]}");
+    assert_string_equal(
+        read_with(file, "address:0,hostname:3", false),
+        "{\"comment\":\"Big printer\",\"hw-address\":[\"" MAC "\"]}");
+    assert_string_equal(
+        read_with(file, "address:2", true),
+        "column 2, \"LAN\", is read as the address\ncolumn 3, \"Кто\", is ignored\n");
+    assert_non_null(strstr(read_with(file, "address:2,hw-address:0", false), "no column has MAC"));
+    for (unsigned i = 0; i < ARRAY_LENGTH(wrong); i++) {
+        assert_non_null(strstr(read_with(file, wrong[i], false), "expected a key"));
     }
 }
 
@@ -270,8 +266,8 @@ TEST(a_list_needs_no_header)
 {
     static const char *const files[] = {
         MAC ",10.0.0.5\n" MAC2 ",10.0.0.6,host\n",
-        "# hosts\n\n10.0.0.5;;" MAC "\n10.0.0.6;host;" MAC2 "\n",
-        MAC "\t10.0.0.5\t10.0.0.1\t\t12h\n" MAC2 "\t10.0.0.6\t10.0.0.1\thost\t12h\n",
+        "# hosts, all\n\n10.0.0.5;;" MAC "\n10.0.0.6;host;" MAC2 "\n",
+        "Office\n" MAC "\t10.0.0.5\t\n" MAC2 "\t10.0.0.6\thost\n",
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
@@ -279,15 +275,17 @@ TEST(a_list_needs_no_header)
             read_all(files[i], false),
             "{\"address\":\"10.0.0.5\",\"hw-address\":[\"" MAC "\"]}"
             "{\"address\":\"10.0.0.6\",\"hostname\":\"host\",\"hw-address\":[\"" MAC2 "\"]}");
-        assert_false(reservation_csv_has_header(bytes_of_text(files[i])));
+        assert_int_equal(reservation_csv_form_of(bytes_of_text(files[i])), RESERVATION_CSV_PERHAPS);
     }
     assert_string_equal(
-        read_all("10.0.0.5," MAC, true),
+        read_all("10.0.0.5,020000000001", true),
         "the file has no header\ncolumn 1 is read as the address\n"
         "column 2 is read as the hw-address\n");
+    /* A row with a MAC address is no header, whatever its host is called. */
     assert_non_null(
-        strstr(read_all(MAC ",10.0.0.5,10.0.0.6", false), "the columns 2 and 3 could both be"));
-    assert_non_null(strstr(read_all(MAC ",10.0.0.5\n" MAC2 ",10.0.0.5", false), "no header is"));
+        strstr(read_all("client,10.0.0.5," MAC "\nname,10.0.0.6," MAC2, false), "client"));
+    /* A first row without one is not lost. */
+    assert_non_null(strstr(read_all("a,10.0.0.4,\nb,10.0.0.5," MAC, false), "10.0.0.4"));
 }
 
 TEST(a_row_of_any_length_takes_little_memory)
@@ -300,8 +298,6 @@ TEST(a_row_of_any_length_takes_little_memory)
 
 TEST(what_is_ignored_is_told)
 {
-    assert_string_equal(
-        read_all("mac,Адрес\n,10.0.0.5", true), "column 2, \"Адрес\", is read as the address\n");
     assert_string_equal(
         read_all("Office\nip,mac,Hostnmae\n", true),
         "the header is in line 2; what is above is ignored\ncolumn 3, \"Hostnmae\", is ignored\n");
@@ -320,24 +316,23 @@ TEST(what_is_wrong_or_ambiguous_is_named)
     static const struct {
         const char *file, *said;
     } rows[] = {
-        { "",                                              "no header is found"                                       },
-        { "printer," MAC "\n",                             "no header is found"                                       },
-        { "ip,hostname\n10.0.0.5,a\n",                     "no header is found"                                       },
-        { "ip,mac,IP address\n",                           "line 1: the columns \"ip\" and \"IP address\" could both" },
-        { "mac,a,b\n,10.0.0.1,10.0.0.2\n",                 "line 1: the columns \"a\" and \"b\" could both"           },
-        { "name,mac,fixed,static\n,,10.0.0.1,10.0.0.2\n",  "the columns \"fixed\" and \"static\""                     },
-        { "ip,mac,name,host\n",                            "line 1: the columns \"name\" and \"host\" could both"     },
-        { HEADER "\r\n10.0.0.5," MAC ",a,floor 2, left\n", "line 3: the row has 5 cells"                              },
-        { HEADER "10.0.0.5," MAC ",a,\"x\n10.0.0.6\n",     "line 2: a cell begins with a quote"                       },
-        { HEADER ",,,\"a\nb\"\n,,,\"19\" rack\"\n",        "line 4: a cell goes on after its closing"                 },
-        { "ip,client\n10.0.0.5,01020000000001\n",          "line 2: client: \"01020000000001\" may be any"            },
-        { "ip,client\n10.0.0.5,020000000001\n",            "line 2: client: \"020000000001\" may be any"              },
-        { "ip,circuit id\n10.0.0.5,00:04:00:01\n",         "line 2: circuit id: \"00:04:00:01\" "                     },
-        { "mac,ip\n" MAC ",10.0.0.5 10.0.0.6 ::7\n",       "line 2: ip: expected one IPv4 address"                    },
-        { "ip;mac\n10.0.0.5;1,12233E+11\n",                "line 2: mac: a spreadsheet has rounded it"                },
-        { "ip,mac\n#REF!," MAC "\n",                       "line 2: ip: #REF! is a spreadsheet's error"               },
-        { HEADER "10.0.0.5," MAC ",a,#ИМЯ?\n",             "line 2: comment: #ИМЯ? is a spreadsheet's error"          },
-        { "mac,options\n" MAC ",routers=1\n",              "line 2: options: expected a JSON object"                  },
+        { "",                                              "no column has MAC addresses"                     },
+        { "ip,hostname\n10.0.0.5,a\n",                     "no column has MAC addresses"                     },
+        { "ip,mac,IP address\n",
+         "the address could be in column 1 (\"ip\") or 3 (\"IP address\")"                                   },
+        { "ip,mac,name,host\n",                            "the host name could be in column 3"              },
+        { HEADER "\r\n10.0.0.5," MAC ",a,floor 2, left\n", "line 3: the row has 5 cells"                     },
+        { HEADER "10.0.0.5," MAC ",a,\"x\n10.0.0.6\n",     "line 2: a cell begins with a quote"              },
+        { HEADER ",,,\"a\nb\"\n,,,\"19\" rack\"\n",        "line 4: a cell goes on after its closing"        },
+        { "ip,client\n10.0.0.5,01020000000001\n",          "line 2: client: \"01020000000001\" may be any"   },
+        { "ip,client\n10.0.0.5,020000000001\n",            "line 2: client: \"020000000001\" may be any"     },
+        { "ip,Unique ID\n10.0.0.5,0500000a\n",             "line 2: Unique ID: \"0500000a\" may be any"      },
+        { "ip,circuit id\n10.0.0.5,00:04:00:01\n",         "line 2: circuit id: \"00:04:00:01\" "            },
+        { "mac,ip\n" MAC ",10.0.0.5 10.0.0.6 ::7\n",       "line 2: ip: expected one IPv4 address"           },
+        { "ip;mac\n10.0.0.5;1,12233E+11\n",                "line 2: mac: a spreadsheet has rounded it"       },
+        { "ip,mac\n#REF!," MAC "\n",                       "line 2: ip: #REF! is a spreadsheet's error"      },
+        { HEADER "10.0.0.5," MAC ",a,#ИМЯ?\n",             "line 2: comment: #ИМЯ? is a spreadsheet's error" },
+        { "mac,options\n" MAC ",routers=1\n",              "line 2: options: expected a JSON object"         },
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
@@ -355,10 +350,11 @@ int main(void)
         cmocka_unit_test(a_table_as_people_save_it_is_read_like_a_clean_one),
         cmocka_unit_test(a_name_that_is_no_host_name_goes_into_the_comment),
         cmocka_unit_test(the_tables_of_other_commands_and_of_windows_are_read),
-        cmocka_unit_test(no_address_is_lost_under_an_unknown_heading),
-        cmocka_unit_test(a_column_that_a_table_can_do_without_does_not_spoil_it),
-        cmocka_unit_test(of_two_columns_one_is_taken_only_for_a_reason),
-        cmocka_unit_test(a_person_chooses_among_rivals),
+        cmocka_unit_test(the_lists_of_other_servers_and_of_the_dashboard_need_no_question),
+        cmocka_unit_test(a_second_mac_address_joins_the_first),
+        cmocka_unit_test(addresses_under_an_unknown_heading_are_a_question_that_one_answer_settles),
+        cmocka_unit_test(one_address_anywhere_in_a_column_is_enough),
+        cmocka_unit_test(a_choice_names_a_key_and_a_column_of_the_file),
         cmocka_unit_test(a_list_needs_no_header),
         cmocka_unit_test(a_row_of_any_length_takes_little_memory),
         cmocka_unit_test(what_is_ignored_is_told),

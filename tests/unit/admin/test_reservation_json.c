@@ -188,7 +188,7 @@ TEST(the_import_of_an_export_as_csv_is_the_same_reservation)
         struct reservation_csv csv;
         struct reservation_csv_row row;
 
-        assert_null(reservation_csv_begin(&csv, bytes_of_text(text), 0, notes));
+        assert_null(reservation_csv_begin(&csv, bytes_of_text(text), NULL, notes));
         assert_int_equal(json_array_size(notes), 0);
         assert_true(reservation_csv_next(&csv, &row));
         if (row.fault != NULL) {

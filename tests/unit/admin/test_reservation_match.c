@@ -90,7 +90,7 @@ static const char *compare(const char *file)
     size_t n = 0;
 
     arena_init(&arena);
-    assert_null(reservation_csv_begin(&csv, bytes_of_text(file), 0, NULL));
+    assert_null(reservation_csv_begin(&csv, bytes_of_text(file), NULL, NULL));
     read_stored(&csv, stored, entries);
     for (; reservation_csv_next(&csv, &rows[n]); n++) {
         const struct single_reservation r = parse(rows[n].fields);

@@ -1,89 +1,79 @@
-#include <iconv.h>
 #include <string.h>
 
+#include "base/own.h"
 #include "server/config/charset_choice.h"
 #include "support/test.h"
 
-/* The guess between Western and Cyrillic text. */
+/* The samples from which a person chooses an encoding. */
 
-/* Encodes the first letter of @text, and skips it. The static program's iconv only decodes. */
-static char take_letter(iconv_t decoder, char **text)
+/* Returns how @text reads in @charset, or NULL if that is not offered. */
+static const char *shown_as(const char *charset, const char *text)
 {
-    for (int code = 1; code < 256; code++) {
-        char byte = (char)code;
-        char letter[8] = "";
-        char *in = &byte;
-        char *out = letter;
-        size_t n = 1;
-        size_t room = sizeof letter - 1;
+    static struct charset_candidate list[CHARSET_CANDIDATES_MAX];
+    struct charset_sample sample = { .n = 0 };
 
-        if (iconv(decoder, &in, &n, &out, &room) == 0 &&
-            strncmp(*text, letter, strlen(letter)) == 0) {
-            *text += strlen(letter);
-            return byte;
+    charset_sample_add(&sample, bytes_of_text(text));
+    for (unsigned i = charset_choice_list(&sample, list); i > 0; i--) {
+        if (strcmp(list[i - 1].name, charset) == 0) {
+            return list[i - 1].sample;
         }
     }
-    return '\0';
+    return NULL;
 }
 
-/* Each of the @texts, between bars, is a whole file. */
-static void assert_guessed(const char *charset, char *texts)
+TEST(the_right_reading_is_among_the_choices)
 {
-    iconv_t decoder = iconv_open("UTF-8", charset);
+    static const struct {
+        const char *charset, *text, *shown;
+    } rows[] = {
+        { "windows-1251", "ip,note\n1,\xc7\xe0\xeb 2\n", "Зал"    },
+        { "windows-1250",
+         "\xa3\xf3"
+          "d\x9f",                                       "Łódź"   },
+        { "windows-1254", "Giri\xfe",                    "Giriş"  },
+        { "windows-1253", "\xc1\xe8\xde\xed\xe1",        "Αθήνα"  },
+        { "windows-1255", "\xf9\xec\xe5\xed",            "שלום"   },
+        { "gbk",          "\xb4\xf2\xd3\xa1\xbb\xfa",    "打印机" },
+        { "cp932",        "\x95\x5c\x8e\xa6",            "表示"   },
+    };
 
-    for (char *text = NULL; (text = strsep(&texts, "|")) != NULL;) {
-        char file[256];
-        size_t n = 0;
-
-        for (char *rest = text; *rest != '\0'; n++) {
-            assert_true(n < sizeof file);
-            file[n] = take_letter(decoder, &rest);
-            assert_true(file[n] != '\0');
-        }
-
-        const int64_t votes = charset_choice_votes(bytes_of(file, n));
-
-        if (strcmp(charset_choice_guess(votes), charset) != 0) {
-            fail_msg("%s has %lld votes", text, (long long)votes);
-        }
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        assert_string_equal(shown_as(rows[i].charset, rows[i].text), rows[i].shown);
     }
-    (void)iconv_close(decoder);
 }
 
-TEST(accents_and_signs_are_western)
+TEST(a_late_letter_that_tells_two_encodings_apart_is_shown)
 {
-    char texts[] = "Pääkäyttäjä|PÄÄKÄYTTÄJÄ|hääyöpäivä|jäääär|töööö|Größenänderungsübersicht|"
-                   "Salle «\u00a0Été\u00a0»|«Été»|hétérogénéité|à\u00a010 h|créée|l’été…|Nº 1|"
-                   "Informações|¿Señalización?|1ª planta|è lì|Blåbærsyltetøj|på ö|geïnstalleerd|"
-                   "Þýðingarmiðstöð|Þjóðhátíð|col·lecció|5\u00a0€|«12»…|——|3½”|20\u00a0°|m²|Hall";
+    static const char text[] = "Pok\xf3j 1;Pok\xf3j 2;Biuro;Sp\xf3\xb3ka";
 
-    assert_guessed("windows-1252", texts);
+    assert_string_equal(shown_as("windows-1250", text), "Pokój Spółka");
+    assert_string_equal(shown_as("windows-1252", text), "Pokój Spó³ka");
 }
 
-TEST(cyrillic_stays_so_among_latin_letters)
+TEST(utf_8_and_an_encoding_that_cannot_be_are_not_offered)
 {
-    char texts[] = "ПК|Бухгалтерия|её|ООО|Zal «А»|А–Б|PC №\u00a05|HP LaserJet 2 эт|Їдальня|Рачунар|"
-                   "WiFiточка|КассаNotebook|ПКbuhЗал|«Зал»HP|Cклад|Бyxгaлтepия|вiддiлення|"
-                   "Сanon,Сanon,Offiсe,Offiсe,ПКbuh,buhПК,USBшный,ПК";
-
-    assert_guessed("windows-1251", texts);
+    assert_null(shown_as("windows-1252", "Größe"));
+    assert_null(shown_as("windows-1252", "\x81"));
+    assert_non_null(shown_as("cp866", "\x81"));
 }
 
-TEST(one_odd_word_does_not_decide_for_a_file)
+TEST(a_long_word_is_cut_between_its_letters)
 {
-    char western[] = "äöüß,Büro,Küche,Gäste|öö,Köök|Þú,Tölva|ÅÄÖ,Kök,Växel";
-    char cyrillic[] = "NASы,Зал";
+    char text[4 * CHARSET_SAMPLE_MAX + 1] = "";
 
-    assert_guessed("windows-1252", western);
-    assert_guessed("windows-1251", cyrillic);
+    for (size_t i = 0; i + 1 < sizeof text; i++) {
+        text[i] = "\xb4\xf2"[i % 2];
+    }
+    assert_int_equal(strlen(shown_as("gbk", text)), CHARSET_SAMPLE_LETTERS * strlen("打"));
 }
 
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(accents_and_signs_are_western),
-        cmocka_unit_test(cyrillic_stays_so_among_latin_letters),
-        cmocka_unit_test(one_odd_word_does_not_decide_for_a_file),
+        cmocka_unit_test(the_right_reading_is_among_the_choices),
+        cmocka_unit_test(a_late_letter_that_tells_two_encodings_apart_is_shown),
+        cmocka_unit_test(utf_8_and_an_encoding_that_cannot_be_are_not_offered),
+        cmocka_unit_test(a_long_word_is_cut_between_its_letters),
     };
 
     return cmocka_run_group_tests_name("charset_choice", tests, NULL, NULL);

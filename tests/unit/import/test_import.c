@@ -186,7 +186,6 @@ TEST(json_in_a_code_page_is_read_by_its_charset)
 
     assert_string_equal(plan->networks->subnets->reservations->comment, "Пр");
     assert_string_equal(plan->global.lease_time, "10m");
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "read as windows-1251, like"));
     assert_true(plan_case_has(plan, PLAN_PROBLEM, 1, "renew-timer: expected seconds"));
     plan = plan_free(plan);
 }
@@ -276,50 +275,54 @@ TEST(a_server_of_version_6_is_disabled_unless_it_says_otherwise)
     }
 }
 
-TEST(a_comment_that_is_not_utf_8_is_told_with_the_encoding_that_it_was_read_in)
+/* Returns true if the plan of @text lacks its charset, and checks the sample. */
+static bool lacks_charset(const char *format, const char *text, const char *charset)
 {
-    struct plan *plan = plan_case_import(
-        "rsc",
-        bytes_of_text("/ip dhcp-server lease\nadd address=10.0.0.1 comment=\"\\CF\\F0\" "
-                      "mac-address=02:00:00:00:00:01\n"));
-
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "read as windows-1251, like \"Пр\""));
-    plan = plan_free(plan);
-}
-
-TEST(all_texts_of_a_file_decide_on_its_encoding)
-{
-    const struct bytes text =
-        bytes_of_text("dhcp-range=10.0.0.1,10.0.0.9,255.0.0.0\ndhcp-option=17,B\xfcro\n"
-                      "dhcp-option=14,T\xfcr\ndhcp-option=18,\xc4\xd6\xdc\n");
-    const struct import_options options = { .charset = NULL };
+    const struct import_options options = { .charset = charset };
     struct plan *plan = NULL;
 
-    assert_int_equal(import_plan(import_format_by_name("dnsmasq"), text, &options, &plan), 0);
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "read as windows-1252, like"));
+    assert_int_equal(
+        import_plan(import_format_by_name(format), bytes_of_text(text), &options, &plan), 0);
+
+    const bool lacks = plan->lacks_charset;
+
+    assert_true(!lacks || memmem(plan->sample.text, plan->sample.n, "\xcf\xf0", 2) != NULL);
     plan = plan_free(plan);
+    return lacks;
 }
 
-TEST(texts_that_are_not_utf_8_are_told_once_with_the_encoding_that_they_were_read_in)
+TEST(no_format_guesses_the_encoding_of_its_texts)
 {
-    struct plan *plan = plan_case_import(
-        "dnsmasq",
-        bytes_of_text("dhcp-range=10.0.0.1,10.0.0.9,255.0.0.0\n"
-                      "dhcp-option=17,\xcf\xf0\ndhcp-option=14,\xcf\n"));
+    static const struct {
+        const char *format, *text;
+    } rows[] = {
+        { "rsc",
+         "/ip dhcp-server lease\nadd address=10.0.0.1 comment=\"\\CF\\F0\" "
+          "mac-address=02:00:00:00:00:01\n"                                                },
+        { "dnsmasq",  "dhcp-range=10.0.0.1,10.0.0.9,255.0.0.0\ndhcp-option=17,\xcf\xf0\n"  },
+        { "dhcpd",    "host \"\xcf\xf0\" { hardware ethernet 02:00:00:00:00:01; }\n"       },
+        { "kea",      "{\"Dhcp4\": {\"server-tag\": \"\xe0\", \"comment\": \"\xcf\xf0\"}}" },
+        { "openwrt",  "config host\n option name '\xcf\xf0'\n"                             },
+        { "windows",  "<DHCPServer><Name>\xcf\xf0</Name></DHCPServer>"                     },
+        { "pfsense",  "<pfsense><descr>\xcf\xf0</descr></pfsense>"                         },
+        { "opnsense", "<opnsense><descr>\xcf\xf0</descr></opnsense>"                       },
+    };
 
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "read as windows-1251, like"));
-    assert_int_equal(plan->n_notes[PLAN_CHANGED], 1);
-    plan = plan_free(plan);
-    plan = plan_case_import(
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        assert_true(lacks_charset(rows[i].format, rows[i].text, NULL));
+        assert_true(lacks_charset(rows[i].format, rows[i].text, "ascii"));
+        assert_false(lacks_charset(rows[i].format, rows[i].text, "windows-1251"));
+    }
+}
+
+TEST(a_declared_encoding_and_text_that_is_not_imported_need_no_question)
+{
+    assert_false(lacks_charset(
         "pfsense",
-        bytes_of_text(
-            "<?xml version='1.0' encoding='ISO-8859-1'?><pfsense><interfaces><lan><ipaddr>10.0.0.1"
-            "</ipaddr><subnet>8</subnet></lan></interfaces><dhcpd><lan><enable/><staticmap><mac>"
-            "02:00:00:00:00:01</mac><ipaddr>10.0.0.2</ipaddr><descr>\xe9t\xe9</descr></staticmap>"
-            "</lan></dhcpd></pfsense>"));
-    assert_string_equal(plan->networks->subnets->reservations->comment, "été");
-    assert_int_equal(plan->n_notes[PLAN_CHANGED], 0);
-    plan = plan_free(plan);
+        "<?xml version=\"1.0\" "
+        "encoding=\"windows-1251\"?><pfsense><descr>\xcf\xf0</descr></pfsense>",
+        NULL));
+    assert_false(lacks_charset("dnsmasq", "# \xcf\xf0\ndhcp-range=10.0.0.1,10.0.0.9\n", NULL));
 }
 
 TEST(an_export_of_windows_becomes_settings)
@@ -388,7 +391,6 @@ TEST(xml_in_a_code_page_is_read_by_its_charset)
 
     assert_string_equal(plan->networks->subnets->reservations->comment, "Пр & co");
     assert_int_equal(plan->networks->subnets->reservations->line, 4);
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "read as windows-1251, like \"Пр & co\""));
     plan = plan_free(plan);
 }
 
@@ -409,12 +411,10 @@ int main(void)
         cmocka_unit_test(a_host_without_an_address_is_global_unless_it_is_given_nothing),
         cmocka_unit_test(an_open_block_or_quote_is_a_problem),
         cmocka_unit_test(a_dnsmasq_configuration_becomes_settings),
-        cmocka_unit_test(a_comment_that_is_not_utf_8_is_told_with_the_encoding_that_it_was_read_in),
+        cmocka_unit_test(no_format_guesses_the_encoding_of_its_texts),
+        cmocka_unit_test(a_declared_encoding_and_text_that_is_not_imported_need_no_question),
         cmocka_unit_test(a_server_of_version_6_is_disabled_unless_it_says_otherwise),
         cmocka_unit_test(what_is_no_configuration_of_dnsmasq_is_a_problem),
-        cmocka_unit_test(
-            texts_that_are_not_utf_8_are_told_once_with_the_encoding_that_they_were_read_in),
-        cmocka_unit_test(all_texts_of_a_file_decide_on_its_encoding),
         cmocka_unit_test(an_export_of_windows_becomes_settings),
         cmocka_unit_test(a_config_xml_of_pfsense_becomes_settings),
         cmocka_unit_test(openwrt_has_the_addresses_of_its_interfaces_in_a_second_file),

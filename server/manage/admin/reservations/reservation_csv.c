@@ -10,7 +10,6 @@
 #include "proto/option/text.h"
 #include "server/manage/admin/reservations/csv_columns.h"
 #include "server/manage/admin/reservations/csv_damage.h"
-#include "server/manage/admin/reservations/csv_guess.h"
 #include "server/services/json/bounded.h"
 #include "server/services/json/member.h"
 
@@ -76,14 +75,15 @@ static json_t *take_addresses(json_t *fields, char *text)
 /* Rejects ambiguous identifiers: among many rows, a wrong guess would go unnoticed. */
 static json_t *take_identifier(json_t *fields, const struct reservation_column *c, const char *text)
 {
-    enum identifier_kind kind = c->kind == CELL_CLIENT ? IDENTIFIER_MAC : IDENTIFIER_AGENT_ID;
+    enum identifier_kind kind = c->kind == CELL_AGENT_ID ? IDENTIFIER_AGENT_ID : IDENTIFIER_MAC;
     char shown[CSV_QUOTED_MAX];
     char printed[IDENTIFIER_TEXT_MAX];
     struct identifier id;
     bool is_read = identifier_parse(kind, text, &id);
 
     (void)csv_quoted(bytes_of_text(text), shown);
-    if (c->kind == CELL_CLIENT && (!is_read || id.n != 6 || strpbrk(text, ":-.") == NULL)) {
+    if (kind == IDENTIFIER_MAC &&
+        (!is_read || id.n != 6 || (c->kind == CELL_CLIENT && strpbrk(text, ":-.") == NULL))) {
         return json_sprintf(
             "\"%s\" may be any kind of identifier; expected a MAC address like 02:00:00:00:00:01, "
             "or a column like client-id or duid, as `reservation export` writes",
@@ -95,6 +95,27 @@ static json_t *take_identifier(json_t *fields, const struct reservation_column *
     (void)json_object_set_new(
         fields, c->key, json_string(identifier_format(kind, identifier_bytes(&id), printed)));
     return NULL;
+}
+
+/* Adds a MAC address to that of the row. A host that has only one may have a word like "none" here,
+ * or the same address again. */
+static void take_second_mac(json_t *fields, const char *text)
+{
+    json_t *macs = json_object_get(fields, "hw-address");
+    const char *first = json_string_value(json_is_array(macs) ? json_array_get(macs, 0) : macs);
+    struct identifier one, two;
+
+    if (!identifier_parse(IDENTIFIER_MAC, text, &two) && strpbrk(text, "0123456789") == NULL) {
+        return;
+    }
+    if (first != NULL && identifier_parse(IDENTIFIER_MAC, first, &one) &&
+        bytes_equal(identifier_bytes(&one), identifier_bytes(&two))) {
+        return;
+    }
+    if (json_is_string(macs)) {
+        (void)json_object_set_new(fields, "hw-address", json_pack("[O]", macs));
+    }
+    append(fields, "hw-address", text);
 }
 
 static json_t *take_json(json_t *fields, const char *key, const char *text)
@@ -137,7 +158,11 @@ static json_t *take_text(json_t *fields, const struct reservation_column *c, cha
     case CELL_MACS:
         take_list(fields, c->key, text, c->kind == CELL_LIST ? " \t\r\n,;" : ",;/\r\n");
         return NULL;
+    case CELL_SECOND_MAC:
+        take_second_mac(fields, text);
+        return NULL;
     case CELL_CLIENT:
+    case CELL_WINDOWS_ID:
     case CELL_AGENT_ID:
         return take_identifier(fields, c, text);
     case CELL_JSON:
@@ -223,60 +248,6 @@ static void move_name_to_comment(json_t *fields)
     }
 }
 
-/* Adds the MAC address in @cell to that of the row, or makes it the client of a row that names
- * none. Returns false if the cell is left out for what it or the row holds. */
-static bool take_second_mac(const struct reservation_csv *csv, struct csv_cell cell, json_t *fields)
-{
-    json_t *macs = json_object_get(fields, "hw-address");
-    char text[CSV_QUOTED_MAX];
-    struct identifier mac;
-
-    if (!identifier_parse(IDENTIFIER_MAC, csv_quoted(pasted_trim(cell.text), text), &mac) ||
-        mac.n != 6 || (csv_columns_name_client(fields) && !json_is_array(macs))) {
-        return false;
-    }
-
-    const char *first = json_string_value(json_array_get(macs, 0));
-
-    if (first == NULL ||
-        (strcasecmp(first, text) != 0 && !(csv->left_out & RESERVATION_CSV_SECOND_MACS))) {
-        append(fields, "hw-address", text);
-    }
-    return true;
-}
-
-/* Reads the cell @i of an extra column, once @fields has the others. A mistyped address is taken,
- * unlike a word such as "none". Returns like take_cell(). */
-static json_t *take_extra(
-    const struct reservation_csv *csv, const struct csv_record *record, unsigned i, json_t *fields)
-{
-    const struct reservation_column *c = csv->columns[i];
-    const struct csv_cell cell = i < record->n ? record->cells[i] : (struct csv_cell){ 0 };
-    const bool is_row = json_object_size(fields) > 0;
-    char text[CSV_QUOTED_MAX];
-    char heading[CSV_QUOTED_MAX];
-
-    (void)csv_quoted(pasted_trim(cell.text), text);
-    if (is_row && c != &csv_column_second_mac &&
-        ((text[0] >= '0' && text[0] <= '9') || csv_value_of(cell.text) == CSV_IPV6) &&
-        strcasecmp(member_text(fields, "subnet"), RESERVATION_CSV_EVERYWHERE) != 0) {
-        return take_cell(fields, c, cell);
-    }
-    if (text[0] == '\0'
-            ? is_row && c == &csv_column_found_address
-            : !is_row || c != &csv_column_second_mac || !take_second_mac(csv, cell, fields)) {
-        (void)json_array_append_new(
-            csv->notes,
-            json_sprintf(
-                text[0] == '\0' ? "line %u: %s: the row has no address%s"
-                                : "line %u: %s: \"%s\" is left out",
-                record->line,
-                csv_quoted(csv->header.cells[i].text, heading),
-                text));
-    }
-    return NULL;
-}
-
 static json_t *fault_in(const struct reservation_csv *csv, unsigned i, json_t *why_take)
 {
     char text[CSV_QUOTED_MAX];
@@ -301,23 +272,17 @@ static json_t *take_cells(
             record->n,
             csv->header.n);
     }
-    for (unsigned i = 0; i < record->n; i++) {
-        const struct reservation_column *c = csv->columns[i];
+    for (unsigned k = 0; k < 2 * record->n; k++) { /* second MAC addresses in a second round */
+        const unsigned i = k % record->n;
+        const struct reservation_column *c = csv->columns[i].is;
 
-        size += c == NULL ? 0 : record->cells[i].text.n;
+        if (c == NULL || (c->kind == CELL_SECOND_MAC) != (k >= record->n)) {
+            continue;
+        }
+        size += record->cells[i].text.n;
 
         json_t *why = size > ROW_BYTES_MAX ? json_string("it is too long for a reservation")
-                      : c == NULL || csv_column_is_extra(c)
-                          ? NULL
-                          : take_cell(fields, c, record->cells[i]);
-
-        if (why != NULL) {
-            return fault_in(csv, i, why);
-        }
-    }
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        json_t *why =
-            csv_column_is_extra(csv->columns[i]) ? take_extra(csv, record, i, fields) : NULL;
+                                           : take_cell(fields, c, record->cells[i]);
 
         if (why != NULL) {
             return fault_in(csv, i, why);
@@ -371,12 +336,11 @@ static bool is_header(const struct reservation_csv *csv, const struct csv_record
 static bool is_remark(const struct reservation_csv *csv, const struct csv_record *record)
 {
     const struct csv_cell *first = &record->cells[0];
+    const struct reservation_column *c = csv->columns[0].is;
 
     return record->n > 0 && first->text.n > 0 && first->text.at[0] == '#' &&
            !csv_is_error_value(first->text) &&
-           (record->n == 1 ||
-            (csv->columns[0] != NULL &&
-             (csv->columns[0]->kind == CELL_ADDRESSES || csv->columns[0]->kind == CELL_MACS)));
+           (record->n == 1 || (c != NULL && (c->kind == CELL_ADDRESSES || c->kind == CELL_MACS)));
 }
 
 bool reservation_csv_next(struct reservation_csv *csv, struct reservation_csv_row *ret_row)

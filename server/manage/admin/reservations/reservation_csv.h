@@ -3,15 +3,14 @@
 
 #include <jansson.h>
 
+#include "server/manage/admin/reservations/csv_headings.h"
 #include "server/manage/admin/reservations/csv_read.h"
 
 /*
  * Converts the rows of a CSV file to reservations in JSON (reservation_json.h).
  *
- * The file is Leasehold's own export, or comes from a spreadsheet. The header is the first row that
- * has a client identifier column and one more known column. It also determines the separator.
- * Addresses and MAC addresses under an unknown heading are found by their form (csv_guess.h), and
- * so are those of a list without a header.
+ * The file is Leasehold's own export, or comes from a spreadsheet. csv_header.c finds its header,
+ * and csv_columns.c the meaning of its columns.
  */
 enum { RESERVATION_CSV_TITLE_MAX = 100 }; /* rows allowed before the header */
 
@@ -26,10 +25,12 @@ enum { RESERVATION_CSV_TITLE_MAX = 100 }; /* rows allowed before the header */
  * last. */
 const char *reservation_csv_heading(unsigned column);
 
-/* Extras are columns that a table can do without, so that they must not cause its refusal. */
-enum {
-    RESERVATION_CSV_FOUND_ADDRESSES = 1, /* known only by their values */
-    RESERVATION_CSV_SECOND_MACS = 2,
+struct reservation_csv_column {
+    const struct reservation_column *is; /* NULL: ignored */
+    enum csv_heading_kind heading;       /* unknown also if a choice has overruled it */
+    bool is_of_words;       /* its heading is vague, and for a name or a comment: "Host" */
+    unsigned holds;         /* the kinds of its values (csv_header.h) that raise a question */
+    unsigned holds_faintly; /* those that do so only if no column has their key */
 };
 
 struct reservation_csv {
@@ -37,50 +38,32 @@ struct reservation_csv {
     struct csv_record header;
     bool has_title; /* there is text above the header */
     bool is_list;   /* the file has none, and `header` has only empty cells */
-    /* for each header cell; NULL: ignored */
-    const struct reservation_column *columns[CSV_CELLS_MAX];
-    const char *could_be[CSV_CELLS_MAX]; /* the key whose values it has; or NULL */
-    bool is_unnamed[CSV_CELLS_MAX];      /* only its values say what it is */
-    bool is_second_best[CSV_CELLS_MAX];  /* another column is likelier to have its key */
-    uint32_t chosen; /* by reservation_csv_heading(): the keys whose column a person has chosen */
-    bool asks;       /* a person can choose, so rivals are an error even among the extras */
-    const char *contested;     /* the key that has rival columns; or NULL */
-    unsigned extras, left_out; /* those that it has, and those that are not read */
-    bool is_sure;              /* new reservations must not go without the found addresses */
-    json_t *notes;             /* borrowed; if set, it is told of the cells that are left out */
+    struct reservation_csv_column columns[CSV_CELLS_MAX]; /* for each cell of the header */
+    const char *asked; /* the key whose column a person must choose; or NULL */
 };
 
-/* Returns true if @text, in any encoding that extends ASCII, has such a header. */
-bool reservation_csv_has_header(struct bytes text);
+enum reservation_csv_form {
+    RESERVATION_CSV_NONE,
+    RESERVATION_CSV_PERHAPS, /* it has cells with MAC addresses, but no known heading */
+    RESERVATION_CSV_HEADED,
+};
 
-/* Returns true if @text has no header, but begins with the address and MAC address of a host. */
-bool reservation_csv_is_list(struct bytes text);
+/* Tells whether @text, in any encoding that extends ASCII, is a table of reservations. */
+enum reservation_csv_form reservation_csv_form_of(struct bytes text);
 
-/* Finds the header of @text, which is UTF-8 and borrowed. Appends a message to the array @notes for
- * everything that is ignored or guessed. The extras in @left_out are not read. Returns NULL, or an
- * error message as a JSON string. */
+/* Finds the columns of @text, which is UTF-8 and borrowed. The @choices of a person may be NULL, or
+ * like "address:Server IP,hostname:1,comment:0": a key, and the heading of its column, its number,
+ * or 0 for none. Appends a message to the array @notes for everything that is ignored or chosen.
+ * Returns NULL, or an error message as a JSON string. */
 json_t *reservation_csv_begin(
-    struct reservation_csv *csv, struct bytes text, unsigned left_out, json_t *notes);
+    struct reservation_csv *csv, struct bytes text, const char *choices, json_t *notes);
 
-/* The same with the @choices of a person, like "address:3,hostname:0". Each names the column of a
- * key, from 1, or none. The word "ask" among them sets csv->asks. */
-json_t *reservation_csv_begin_with(
-    struct reservation_csv *csv,
-    struct bytes text,
-    unsigned left_out,
-    const char *choices,
-    json_t *notes);
+/* If that has failed for lack of a choice, returns the question, as `rivals` in openapi.json.
+ * Otherwise returns NULL. */
+json_t *reservation_csv_question(const struct reservation_csv *csv);
 
-/* If these have failed because several columns could be meant, returns their `key` and the
- * `columns`, for a person to choose. Otherwise returns NULL. */
-json_t *reservation_csv_rivals(const struct reservation_csv *csv);
-
-/* After such a failure, goes on with the likeliest of the columns, and fills in @notes. The caller
- * must find evidence for it. Returns false if there is none, or a person can choose. */
-bool reservation_csv_take_likeliest(struct reservation_csv *csv, json_t *notes);
-
-/* Returns why the column for @key must not replace a stored value, as a JSON string; or NULL. */
-json_t *reservation_csv_doubt(const struct reservation_csv *csv, const char *key);
+/* Returns all columns, each with its `number`, `heading`, an `example`, and any `key`. */
+json_t *reservation_csv_columns(const struct reservation_csv *csv);
 
 /* Returns true if the file has a column for @key, so that an empty cell there means "none". */
 bool reservation_csv_has_column(const struct reservation_csv *csv, const char *key);

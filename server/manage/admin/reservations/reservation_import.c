@@ -1,7 +1,6 @@
 #include "server/manage/admin/reservations/reservation_import.h"
 
 #include <pthread.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -315,6 +314,7 @@ static json_t *results_of(const struct reservation_reading *in)
     }
     if (in->import->is_csv) {
         (void)json_object_set(all, "notes", in->notes);
+        (void)json_object_set(all, "columns", in->columns);
     }
     return all;
 }
@@ -405,11 +405,6 @@ static bool change_all(const struct reservation_reading *in)
 
 /* --- the request --- */
 
-static bool is_trial(const struct reservation_attempt *a)
-{
-    return a->is_trial && a->extras != 0;
-}
-
 /* With If-Match, a CSV file overwrites only what its dry run has shown. */
 static bool read_csv(struct reservation_reading *in, const char *type)
 {
@@ -419,9 +414,7 @@ static bool read_csv(struct reservation_reading *in, const char *type)
         !reservation_import_read_csv(in, type)) {
         return false;
     }
-    if (is_trial(in->attempt)) {
-        ((struct bulk_input *)in->call->input)->is_dry_run = true;
-    } else if (expected != UINT64_MAX && expected != tag_of(in)) {
+    if (expected != UINT64_MAX && expected != tag_of(in)) {
         http_problem(
             in->answer,
             MHD_HTTP_PRECONDITION_FAILED,
@@ -460,129 +453,32 @@ static bool read_request(struct reservation_reading *in)
     return (in->import->is_csv ? read_csv(in, type) : read_json(in)) && !arena->is_exhausted;
 }
 
-/* Notes the results of a trial, and empties @in->answer, which may refuse the file as a whole. */
-static void conclude_trial(const struct reservation_reading *in, bool is_judged)
-{
-    struct reservation_attempt *a = in->attempt;
-    const bool is_refused =
-        in->answer->body != NULL && in->answer->status < MHD_HTTP_INTERNAL_SERVER_ERROR;
-    char line[16];
-
-    a->refusals = is_judged || is_refused ? json_object() : NULL;
-    for (unsigned i = 0; is_judged && i < in->call->n_items; i++) {
-        const struct reservation_import_row *w = &in->import->rows[i];
-        const struct call_item *item = &in->call->items[i];
-        const char *why = item->detail != NULL ? item->detail : outcome_text(item->result.outcome);
-
-        a->adds |= !w->is_same && w->change == NULL;
-        if (bulk_is_refusal(item->result.outcome)) {
-            (void)snprintf(line, sizeof line, "%u", w->line);
-            (void)json_object_set_new(a->refusals, line, json_sprintf("line %s: %s", line, why));
-        }
-    }
-    if (is_refused) {
-        json_t *problem = json_loads(in->answer->body, 0, NULL);
-        const char *why = member_text(problem, "detail");
-        const char *end = strstr(why, "; nothing is");
-
-        (void)json_object_set_new(
-            a->refusals,
-            "file",
-            json_stringn(why, end == NULL ? strlen(why) : (size_t)(end - why)));
-        json_decref(problem);
-    }
-    free(in->answer->body);
-    *in->answer = (struct http_answer){ .status = MHD_HTTP_INTERNAL_SERVER_ERROR };
-}
-
-/* Imports the request in the way of @a. Its answer begins with the @notes, which may be NULL. */
-static void attempt(
-    const struct http_request *request,
-    struct http_answer *answer,
-    struct reservation_attempt *a,
-    json_t *notes)
+static void import(const struct http_request *request, struct http_answer *answer)
 {
     struct reservation_reading in = { .request = request,
                                       .answer = answer,
                                       .call = bulk_call(request, answer, &reservation_import_task),
                                       .problems = calloc(1, sizeof *in.problems),
-                                      .notes = notes == NULL ? json_array() : json_incref(notes),
-                                      .attempt = a };
-    bool is_judged = false;
+                                      .notes = json_array() };
 
     arena_init(&in.scratch);
     if (in.call != NULL && read_request(&in)) {
         in.call = handler_call(request, in.call, CALL_WAIT_MS, answer);
-        is_judged = in.call != NULL && !in.call->arena.is_exhausted &&
-                    (!in.call->has_majority || change_all(&in));
-    }
-    if (is_trial(a)) {
-        conclude_trial(&in, is_judged && in.call->has_majority);
-    } else if (is_judged) {
-        bulk_answer_results(answer, in.call, results_of(&in));
+        if (in.call != NULL && !in.call->arena.is_exhausted &&
+            (!in.call->has_majority || change_all(&in))) {
+            bulk_answer_results(answer, in.call, results_of(&in));
+        }
     }
     (void)call_free(in.call);
     arena_deinit(&in.scratch);
     free(in.problems);
     json_decref(in.notes);
+    json_decref(in.columns);
 }
 
-/* Makes @best read @extra too, unless that is known to cause a refusal, which @notes then gets. */
-static void try_extra(
-    const struct http_request *request,
-    struct reservation_attempt *best,
-    unsigned extra,
-    json_t *notes)
-{
-    struct reservation_attempt with = { .left_out = best->left_out & ~extra, .is_trial = true };
-    struct http_answer unused = { 0 };
-    const bool is_address = extra == RESERVATION_CSV_FOUND_ADDRESSES;
-    const bool has_verdicts =
-        best->refusals != NULL && json_object_get(best->refusals, "file") == NULL;
-    const char *line = NULL;
-    json_t *why = NULL;
-
-    with.extras = best->extras;
-    attempt(request, &unused, &with, NULL);
-
-    /* New reservations without the addresses that are meant for them would be a wrong result. */
-    const bool is_needed = is_address && (best->is_sure || with.is_sure) && best->adds;
-
-    json_object_foreach(with.refusals, line, why)
-    {
-        if (!is_needed && has_verdicts && json_object_get(best->refusals, line) == NULL) {
-            const char *what =
-                is_address ? "addresses under an unknown heading" : "second MAC addresses";
-
-            (void)json_array_append_new(
-                notes, json_sprintf("the %s are left out; %s", what, json_string_value(why)));
-            json_decref(with.refusals);
-            return;
-        }
-    }
-    json_decref(best->refusals);
-    *best = with;
-}
-
-/* A file with extra columns is tried without them, and then with one kind after the other. */
 void api_import_reservations(const struct http_request *request, struct http_answer *answer)
 {
-    struct reservation_attempt best = { .left_out = ~0u, .is_trial = true };
-
     (void)pthread_mutex_lock(&one_at_a_time);
-    attempt(request, answer, &best, NULL);
-    if (is_trial(&best)) {
-        json_t *notes = json_array();
-
-        for (unsigned extra = 1; extra <= best.extras; extra <<= 1) {
-            if ((best.extras & extra) != 0) {
-                try_extra(request, &best, extra, notes);
-            }
-        }
-        best.is_trial = false;
-        attempt(request, answer, &best, notes);
-        json_decref(best.refusals);
-        json_decref(notes);
-    }
+    import(request, answer);
     (void)pthread_mutex_unlock(&one_at_a_time);
 }

@@ -37,17 +37,6 @@ struct reservation_import {
 
 enum { RESERVATION_IMPORT_ROWS_MAX = 50000 }; /* of a CSV file */
 
-/* One way to read a CSV file, and what came of it. */
-struct reservation_attempt {
-    unsigned left_out; /* as in struct reservation_csv */
-    bool is_trial;     /* if the file has extras, it is a dry run without an answer */
-    unsigned extras;
-    bool is_sure;
-    bool adds; /* some row is a new reservation */
-    /* Of a trial: a sentence for each line number, or for "file". NULL: it could not be judged. */
-    json_t *refusals;
-};
-
 /* A request on its HTTP thread. */
 struct reservation_reading {
     const struct http_request *request;
@@ -56,8 +45,8 @@ struct reservation_reading {
     struct reservation_import *import;
     struct config_problems *problems;
     struct arena scratch;
-    json_t *notes; /* warnings about a CSV file */
-    struct reservation_attempt *attempt;
+    json_t *notes;   /* warnings about a CSV file */
+    json_t *columns; /* of a CSV file */
 };
 
 /* Allocates @n rows and their items. Returns false when out of memory. */

@@ -6,12 +6,11 @@
 #include "base/err.h"
 #include "base/printable.h"
 #include "base/utf8.h"
-#include "server/config/charset_choice.h"
 #include "server/config/read_file.h"
+#include "server/manage/admin/reservations/charset_json.h"
 #include "server/manage/admin/reservations/reservation_import.h"
 #include "server/manage/admin/reservations/reservation_match.h"
 #include "server/manage/admin/reservations/reservation_merge.h"
-#include "storage/settings/reservation6_check.h"
 
 /* Reads the CSV file of an import into its rows, and compares them with the stored reservations. */
 
@@ -41,7 +40,6 @@ struct comparer {
     struct stored *stored;
     struct match_list entries; /* of `stored`, at the same index */
     size_t max_stored, max_entries;
-    bool is_borne_out; /* by match_bears_out() */
 };
 
 static void keep(void *data, const struct reservation_copy *r)
@@ -90,32 +88,6 @@ static int merge(
     return r != 0 || is_compared ? r : ERR_NOMEM;
 }
 
-/* Returns why @change must not be applied, as a JSON string; or NULL. A column like "iDRAC" may add
- * an address, but replaces none, unless the stored addresses are evidently from it. */
-static json_t *doubt_about(const struct comparer *c, const struct reservation_import_change *change)
-{
-    const struct reservation *was = &change->before.value;
-    const struct reservation *is = &change->after.value;
-    json_t *doubt = NULL;
-
-    if (!c->is_borne_out && !ip4_is_any(was->address) && !ip4_equal(was->address, is->address)) {
-        doubt = reservation_csv_doubt(&c->csv, "address");
-    }
-    if (doubt == NULL && was->n_addresses6 > 0 && !reservation6_gives_the_same(was, is)) {
-        doubt = reservation_csv_doubt(&c->csv, "address6");
-    }
-    return doubt;
-}
-
-static bool refuse_doubtful(const struct comparer *c, unsigned i, json_t *doubt_take)
-{
-    const bool is_good = reservation_import_refuse(c->in, i, json_string_value(doubt_take));
-
-    c->in->attempt->is_sure = true; /* if the column is right, new reservations need it */
-    json_decref(doubt_take);
-    return is_good;
-}
-
 /* Returns false when out of memory. */
 static bool compare_row(struct comparer *c, unsigned i, const struct match_entry *e, json_t *fields)
 {
@@ -142,12 +114,6 @@ static bool compare_row(struct comparer *c, unsigned i, const struct match_entry
 
     if (r != 0) {
         return r > 0 && reservation_import_refuse(in, i, reservation_import_error(in));
-    }
-
-    json_t *doubt = in->import->may_update ? doubt_about(c, &change) : NULL;
-
-    if (doubt != NULL) {
-        return refuse_doubtful(c, i, doubt);
     }
     if ((w->is_same || in->import->may_update) && !reservation_import_set(in, i, &change.after)) {
         return false;
@@ -189,7 +155,6 @@ static bool compare_rows(struct comparer *c, struct match_list rows)
     struct reservation_csv_row row;
     bool is_good = true;
 
-    c->is_borne_out = match_bears_out(rows);
     for (unsigned i = 0; is_good && i < rows.n && reservation_csv_next(&c->csv, &row); i++) {
         if (rows.at[i].partner != NULL) {
             is_good = compare_row(c, i, rows.at[i].partner, row.fields);
@@ -227,10 +192,7 @@ static void note_absent(const struct comparer *c)
 
 /* Each row is new, the same, or a change. @csv is at the first, and @rows has an entry for each. */
 static bool compare_all(
-    struct reservation_reading *in,
-    const struct reservation_csv *csv,
-    struct match_list rows,
-    bool *ret_is_borne_out)
+    struct reservation_reading *in, const struct reservation_csv *csv, struct match_list rows)
 {
     struct comparer c = { .in = in, .csv = *csv };
     struct reservation_scan scan = { .visit = keep, .data = &c };
@@ -244,7 +206,6 @@ static bool compare_all(
 
     if (is_good) {
         note_absent(&c);
-        *ret_is_borne_out = c.is_borne_out;
         in->import->settings_version = scan.version;
     }
     arena_deinit(&c.arena);
@@ -255,8 +216,8 @@ static bool compare_all(
 
 /* --- the file --- */
 
-/* @rivals_take may be NULL. */
-static bool refuse_file(struct reservation_reading *in, json_t *why_take, json_t *rivals_take)
+/* @more_take has further members of the problem, or is NULL. */
+static bool refuse_file(struct reservation_reading *in, json_t *why_take, json_t *more_take)
 {
     json_t *detail = why_take == NULL
                          ? NULL
@@ -267,10 +228,10 @@ static bool refuse_file(struct reservation_reading *in, json_t *why_take, json_t
             in->answer,
             MHD_HTTP_UNPROCESSABLE_CONTENT,
             json_string_value(detail),
-            json_pack("{s:O*}", "rivals", rivals_take));
+            json_incref(more_take));
     }
     json_decref(detail);
-    json_decref(rivals_take);
+    json_decref(more_take);
     json_decref(why_take);
     return false;
 }
@@ -343,12 +304,9 @@ static bool check_memory(const struct reservation_reading *in, struct bytes text
     return needed <= change_set_memory();
 }
 
-/* Reads and compares the rows from @start on. Sets *@ret_is_borne_out by match_bears_out(). */
+/* Reads and compares the rows from @start on. */
 static bool read_rows(
-    struct reservation_reading *in,
-    struct bytes text,
-    const struct reservation_csv *start,
-    bool *ret_is_borne_out)
+    struct reservation_reading *in, struct bytes text, const struct reservation_csv *start)
 {
     const size_t n = count_rows(*start);
 
@@ -368,41 +326,34 @@ static bool read_rows(
     const struct match_list entries = { calloc(n + 1, sizeof *entries.at), n };
     bool is_read = entries.at != NULL && reservation_import_allocate(in, n + 1);
 
-    csv.notes = in->notes;
     while (is_read && in->call->n_items < n && reservation_csv_next(&csv, &row)) {
         is_read = read_row(in, &csv, &row, &entries.at[in->call->n_items]);
         json_decref(row.fields);
         json_decref(row.fault);
     }
-    is_read =
-        is_read && compare_all(in, start, entries, ret_is_borne_out) && check_memory(in, text, n);
+    is_read = is_read && compare_all(in, start, entries) && check_memory(in, text, n);
     free(entries.at);
     return is_read;
 }
 
-/* Two columns that could both be meant are an error, unless the stored reservations are evidently
- * from the likelier one, as those of a nightly import are. */
 static bool read_table(struct reservation_reading *in, struct bytes text)
 {
-    struct reservation_csv start;
-    const char *choices = http_argument(in->request, "columns");
-    json_t *fault = reservation_csv_begin_with(
-        &start, text, in->attempt->left_out, choices == NULL ? "" : choices, in->notes);
-    json_t *rivals = reservation_csv_rivals(&start);
-    const bool is_tried = fault == NULL || reservation_csv_take_likeliest(&start, in->notes);
-    bool is_borne_out = false;
+    struct reservation_csv csv;
+    json_t *fault =
+        reservation_csv_begin(&csv, text, http_argument(in->request, "columns"), in->notes);
 
-    in->attempt->extras = start.extras;
-    in->attempt->is_sure = start.is_sure;
-
-    const bool is_read = is_tried && read_rows(in, text, &start, &is_borne_out);
-
-    if (!is_tried || (is_read && fault != NULL && !is_borne_out)) {
-        return refuse_file(in, fault, rivals);
+    if (fault != NULL && csv.asked == NULL) {
+        return refuse_file(in, fault, NULL);
     }
-    json_decref(rivals);
-    json_decref(fault);
-    return is_read;
+    in->columns = reservation_csv_columns(&csv);
+    if (fault != NULL) {
+        return refuse_file(
+            in,
+            fault,
+            json_pack(
+                "{s:o, s:O}", "rivals", reservation_csv_question(&csv), "columns", in->columns));
+    }
+    return read_rows(in, text, &csv);
 }
 
 /* Returns the `charset` parameter of a Content-Type, or NULL. */
@@ -419,10 +370,44 @@ static const char *charset_of(const char *type, char out[CHARSET_MAX])
     return out;
 }
 
+/* Refuses @text with the question for its encoding. @failed is the one that was named, or NULL. */
+static bool ask_for_charset(struct reservation_reading *in, struct bytes text, const char *failed)
+{
+    struct charset_sample sample = { .n = 0 };
+
+    charset_sample_add(&sample, text);
+    return refuse_file(
+        in,
+        json_sprintf(
+            "the file is not in %s; name its encoding, as in Content-Type: text/csv; "
+            "charset=windows-1252",
+            failed == NULL ? "UTF-8" : failed),
+        json_pack("{s:o}", "charsets", charset_choices_json(&sample, failed)));
+}
+
+/* Reads @text as UTF-8, or else as @charset, which may be NULL. */
+static bool read_text(struct reservation_reading *in, struct bytes text, const char *charset)
+{
+    /* The table's reader refuses a file that is no text. */
+    if (utf8_is_valid(text) || memchr(text.at, '\0', text.n) != NULL) {
+        return read_table(in, text);
+    }
+
+    uint8_t *recoded = NULL;
+    size_t n = 0;
+    const int r = charset == NULL ? EILSEQ : config_recode(charset, text, &recoded, &n);
+    const bool is_read = r == 0 && read_table(in, bytes_of(recoded, n));
+
+    free(recoded);
+    if (r == EINVAL) {
+        return refuse_file(in, json_sprintf("there is no charset %s", charset), NULL);
+    }
+    return r == EILSEQ ? ask_for_charset(in, text, charset) : is_read;
+}
+
 bool reservation_import_read_csv(struct reservation_reading *in, const char *type)
 {
-    char buffer[CHARSET_MAX];
-    const char *charset = charset_of(type, buffer);
+    char charset[CHARSET_MAX];
     size_t n = in->request->body.n;
     uint8_t *text = malloc(n + 1);
     int r = text == NULL ? ERR_NOMEM : 0;
@@ -431,34 +416,12 @@ bool reservation_import_read_csv(struct reservation_reading *in, const char *typ
         memcpy(text, in->request->body.at, n);
         r = config_decode_text(&text, &n);
     }
-    if (r == 0 && !utf8_is_valid(bytes_of(text, n))) {
-        const struct bytes sample = charset_choice_sample(bytes_of(text, n));
-        const int64_t votes = charset_choice_votes(bytes_of(text, n));
-        struct charset_choice choice;
-        char others[CHARSET_OTHERS_MAX];
 
-        charset = charset == NULL ? charset_choice_guess(votes) : charset;
-        charset_choice_list(sample, charset, &choice);
-        (void)json_array_append_new(
-            in->notes,
-            json_sprintf(
-                "the file is not in UTF-8, and is read as %s; name its charset if that is wrong%s",
-                charset,
-                charset_choice_others(&choice, others)));
-        r = config_recode(charset, &text, &n);
-    }
-
-    bool is_read = r == 0 && read_table(in, bytes_of(text, n));
+    const bool is_read = r == 0 && read_text(in, bytes_of(text, n), charset_of(type, charset));
 
     if (r > 0) {
         (void)refuse_file(
-            in,
-            r == EINVAL ? json_sprintf("there is no charset %s", charset)
-                        : json_sprintf(
-                              "the file is not text in UTF-8, UTF-16 or %s; in a spreadsheet, save "
-                              "it as CSV, or name its charset",
-                              charset == NULL ? CHARSET_USUAL : charset),
-            NULL);
+            in, json_string("the file begins like UTF-16, but is cut off or no text"), NULL);
     }
     free(text);
     return is_read;

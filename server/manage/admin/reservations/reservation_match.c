@@ -214,22 +214,3 @@ bool match_pair(const struct reservation_csv *csv, struct match_list rows, struc
     free(index.at);
     return true;
 }
-
-bool match_bears_out(struct match_list rows)
-{
-    size_t n_same = 0, n_different = 0;
-
-    for (const struct match_entry *row = rows.at; row < rows.at + rows.n; row++) {
-        const struct match_entry *stored = row->partner;
-
-        if (stored == NULL || stored->keys[MATCH_ADDRESS] == 0 || row->keys[MATCH_ADDRESS] == 0) {
-            continue;
-        }
-        if (row->keys[MATCH_CLIENT_AT_ADDRESS] == stored->keys[MATCH_CLIENT_AT_ADDRESS]) {
-            n_same++;
-        } else {
-            n_different++;
-        }
-    }
-    return n_same > 0 && n_same >= n_different;
-}

@@ -56,8 +56,4 @@ struct match_list {
 bool match_pair(
     const struct reservation_csv *csv, struct match_list rows, struct match_list stored);
 
-/* Returns true if the stored reservations bear out the columns of the paired @rows: some have the
- * client and the address of their row, and no more than those differ in one of the two. */
-bool match_bears_out(struct match_list rows);
-
 #endif

@@ -27,7 +27,8 @@ enum ctl_exit {
     X(WHERE, "where", 'w', "KEY=VALUE", "only leases that match; repeatable")                             \
     X(FAMILY6, "ipv6", '6', NULL, "IPv6 instead of IPv4")                                                   \
     X(MAP, "map", 'm', "THEIRS=OURS", "rename this network; repeatable")                                  \
-    X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8 (default: a guess)")      \
+    X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8, like windows-1251")      \
+    X(COLUMNS, "columns", 0, "CHOICES", "the columns of a CSV file, like 'address:Server IP,comment:5'")  \
     X(OUTPUT, "output", 'o', "FILE", "write to this file, not to standard output")                        \
     X(LIMIT, "limit", 'n', "N", "at most N rows")                                                         \
     X(LOG_LEVEL, "log-level", 'l', "LEVEL", "error, warning, info (default) or debug")                    \

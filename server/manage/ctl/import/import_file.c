@@ -15,6 +15,7 @@
 #include "server/import/export/rsc_out.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/api/settings_text.h"
+#include "server/manage/ctl/import/import_ask.h"
 #include "server/manage/ctl/import/import_notes.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/services/json/member.h"
@@ -232,7 +233,34 @@ int import_options_of(
 }
 
 /* Returns the exit code. *@ret_plan may be set even on failure. */
+static int make_plan(
+    const struct ctl_line *line,
+    const struct import_format *format,
+    struct import_extra_file file,
+    struct import_options options,
+    struct plan **ret_plan)
+{
+    const bool has_comments = import_format_by_name(format->name) == format;
+
+    while (import_plan(format, file.text, &options, ret_plan) == 0) {
+        if (!has_comments || !(*ret_plan)->lacks_charset) {
+            return CTL_DONE;
+        }
+
+        const int exit =
+            import_ask_charset(line, file.name, &(*ret_plan)->sample, &options.charset);
+
+        if (exit != CTL_DONE) {
+            return exit;
+        }
+        *ret_plan = plan_free(*ret_plan);
+    }
+    return ctl_fail(CTL_REFUSED, "out of memory");
+}
+
+/* The same for the file at @path. */
 static int read_plan(
+    const struct ctl_line *line,
     const struct import_format *format,
     const char *path,
     size_t max,
@@ -249,8 +277,10 @@ static int read_plan(
                : is_kea ? import_read_older_leases(path, &beside, older)
                         : CTL_DONE;
 
-    if (exit == CTL_DONE && import_plan(format, bytes_of(text, n), &options, ret_plan) != 0) {
-        exit = ctl_fail(CTL_REFUSED, "out of memory");
+    if (exit == CTL_DONE) {
+        const struct import_extra_file file = { bytes_of(text, n), path };
+
+        exit = make_plan(line, format, file, options, ret_plan);
     }
     if (exit == CTL_DONE && is_kea && older->n == 0) {
         import_note_no_older_leases(*ret_plan, path);
@@ -272,7 +302,7 @@ int import_file_read(
     int exit = import_options_of(line, map_used, &options);
 
     options.is_for_hosts = true;
-    exit = exit == CTL_DONE ? read_plan(format, path, max, options, ret_plan) : exit;
+    exit = exit == CTL_DONE ? read_plan(line, format, path, max, options, ret_plan) : exit;
     if (exit != CTL_DONE) {
         return exit;
     }

@@ -2,12 +2,15 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/utf8.h"
 #include "server/config/read_file.h"
 #include "server/import/files/import_refuse.h"
 #include "server/manage/admin/reservations/reservation_csv.h"
+#include "server/manage/ctl/import/import_ask.h"
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/import/import_keys.h"
 #include "server/manage/ctl/import/import_notes.h"
@@ -36,9 +39,12 @@ static int read_file(struct import_set *set, struct import_file *file)
             r == EILSEQ ? "it begins like UTF-16, but is cut off or no text; save it again as UTF-8"
                         : config_read_error(r, PLAN_LEASES_TEXT_MAX));
     }
-    file->kind = recognise_file(file->text, r == 0 && reservation_csv_has_header(file->text));
-    /* A list whose rows begin with a MAC address and a comma is taken for dnsmasq's. */
-    if (r == 0 && file->kind->type == RECOGNISED_UNUSABLE && reservation_csv_is_list(file->text)) {
+
+    const enum reservation_csv_form form = reservation_csv_form_of(file->text);
+
+    /* Without a known heading, rows that begin with a MAC address and a comma are dnsmasq's. */
+    file->kind = recognise_file(file->text, form == RESERVATION_CSV_HEADED);
+    if (form == RESERVATION_CSV_PERHAPS && file->kind->type == RECOGNISED_UNKNOWN) {
         file->kind = recognise_file(file->text, true);
     }
     return is_kea_leases(file)
@@ -63,55 +69,94 @@ static void note_rows(struct import_file *file, struct reservation_csv *csv, con
     }
 }
 
-/* Converts a CSV file to UTF-8, and reports the rows that cannot be read. The node judges their
- * values when it imports them. */
+/* Sets file->table, or set->lacks_charset. */
+static void decode_table(struct import_set *set, struct import_file *file, const char *charset)
+{
+    uint8_t *recoded = NULL;
+    size_t n = 0;
+
+    if (utf8_is_valid(file->text)) {
+        file->table = file->text;
+        return;
+    }
+    charset_sample_add(&set->sample, file->text);
+    if (charset == NULL || config_recode(charset, file->text, &recoded, &n) != 0) {
+        set->lacks_charset = true;
+        return;
+    }
+    free(file->buffers[1]);
+    file->buffers[1] = recoded;
+    file->table = bytes_of(recoded, n);
+}
+
+/* Gives a table the --columns of @line, and the answers to what remains. */
+static int choose_columns(
+    const struct ctl_line *line, struct import_set *set, struct import_file *file)
+{
+    const char *given = line->values[CTL_OPTION_COLUMNS];
+    char *columns = arena_alloc(&set->arena, IMPORT_COLUMNS_MAX);
+
+    if (columns == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    (void)snprintf(columns, IMPORT_COLUMNS_MAX, "%s", given == NULL ? "" : given);
+    file->columns = columns;
+    return import_ask_columns(line, file->name, file->table, columns);
+}
+
+/* Reports the rows of a CSV file that cannot be read. The node judges their values when it imports
+ * them. */
 static int check_table(struct import_set *set, struct import_file *file)
 {
     struct reservation_csv csv;
-    size_t n = file->text.n;
 
-    if (!utf8_is_valid(file->text) &&
-        config_recode(set->charset.name, &file->buffers[0], &n) != 0) {
-        import_refuse(
-            set, file, 0, "it is neither UTF-8 nor %s; choose its encoding", set->charset.name);
-        return CTL_DONE;
-    }
     if (plan_new(&file->plan) != 0) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
-    file->text = bytes_of(file->buffers[0], n);
 
     json_t *remarks = json_array();
-    json_t *fault = reservation_csv_begin(&csv, file->text, 0, remarks);
+    json_t *fault = reservation_csv_begin(&csv, file->table, file->columns, remarks);
 
-    if (fault != NULL) {
-        import_refuse(set, file, 0, "%s", json_string_value(fault));
-    } else {
+    file->lacks_columns = csv.asked != NULL;
+    if (fault == NULL) {
         note_rows(file, &csv, remarks);
+    } else if (!file->lacks_columns) {
+        import_refuse(set, file, 0, "%s", json_string_value(fault));
     }
     json_decref(fault);
     json_decref(remarks);
     return CTL_DONE;
 }
 
+/* Imports the files, and again after each encoding that the command @asked is told. That may be
+ * NULL. With a @format, no table is read. */
 static int import_all(
+    const struct ctl_line *asked,
     struct import_set *set,
     const struct import_format *format,
-    const struct import_options *options)
+    struct import_options *options)
 {
-    int exit =
-        import_files(set, format, options) == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
+    while (import_files(set, format, options) == 0) {
+        for (struct import_file *file = set->at; file < set->at + set->n; file++) {
+            if (file->is_table && format == NULL) {
+                decode_table(set, file, options->charset);
+            } else if (file->role == IMPORT_LEASES && file->older.n == 0 && is_kea_leases(file)) {
+                import_note_no_older_leases(file->plan, file->name);
+            }
+        }
+        if (!set->lacks_charset || asked == NULL) {
+            return CTL_DONE;
+        }
 
-    for (unsigned i = 0; i < set->n && exit == CTL_DONE; i++) {
-        struct import_file *file = &set->at[i];
+        const int exit = import_ask_charset(
+            asked, set->n == 1 ? set->at[0].name : NULL, &set->sample, &options->charset);
 
-        if (file->is_table) {
-            exit = check_table(set, file);
-        } else if (file->role == IMPORT_LEASES && file->older.n == 0 && is_kea_leases(file)) {
-            import_note_no_older_leases(file->plan, file->name);
+        import_set_reset(set);
+        if (exit != CTL_DONE) {
+            return exit;
         }
     }
-    return exit;
+    return ctl_fail(CTL_REFUSED, "out of memory");
 }
 
 static int read_all(
@@ -131,19 +176,28 @@ static int read_all(
     return exit;
 }
 
-int import_set_read(
-    const struct ctl_line *line,
-    const struct ip4_prefix *own_subnets,
-    unsigned n,
-    struct import_set *set)
+int import_set_read(const struct import_set_source *source, struct import_set *set)
 {
+    const struct ctl_line line = { .values[CTL_OPTION_CHARSET] = *source->charset };
     bool map_used[CTL_WHERE_MAX];
     struct import_options options;
-    const int exit = read_all(line, true, set, map_used, &options);
+    int exit = read_all(&line, true, set, map_used, &options);
 
-    options.own_subnets = own_subnets;
-    options.n_own_subnets = n;
-    return exit == CTL_DONE ? import_all(set, NULL, &options) : exit;
+    options.own_subnets = source->own_subnets;
+    options.n_own_subnets = source->n_own_subnets;
+    exit = exit == CTL_DONE ? import_all(source->asked, set, NULL, &options) : exit;
+    *source->charset = options.charset;
+    for (unsigned i = 0; i < set->n && exit == CTL_DONE && !set->lacks_charset; i++) {
+        struct import_file *file = &set->at[i];
+
+        if (file->is_table && source->asked != NULL) {
+            exit = choose_columns(source->asked, set, file);
+        }
+        if (file->is_table && exit == CTL_DONE) {
+            exit = check_table(set, file);
+        }
+    }
+    return exit;
 }
 
 /* --- the commands that only convert --- */
@@ -196,7 +250,7 @@ int import_set_convert(
 
     options.keys_file = import_keys_path(line, keys_file);
     exit = exit == CTL_DONE ? check_readable(set) : exit;
-    exit = exit == CTL_DONE ? import_all(set, format, &options) : exit;
+    exit = exit == CTL_DONE ? import_all(line, set, format, &options) : exit;
     if (exit != CTL_DONE) {
         return exit;
     }

@@ -7,20 +7,24 @@
 /* Reads the files of an old server from the disk, and gives them to import_files(). The functions
  * print any error, and return the exit code. */
 
-/* Fills in @set, whose names are paths. Applies --map, --charset and --names of @line. A file that
- * cannot be read gets a refusal. Call import_set_deinit() in either case.
- * The @n @own_subnets of this host supply netmasks that the files lack. */
-int import_set_read(
-    const struct ctl_line *line,
-    const struct ip4_prefix *own_subnets,
-    unsigned n,
-    struct import_set *set);
+/* What the set-up knows beside the files. */
+struct import_set_source {
+    const char **charset;         /* as a person has stated it, or NULL; gets a later answer */
+    const struct ctl_line *asked; /* the command that asks what is open; NULL: a page does */
+    const struct ip4_prefix *own_subnets; /* of this host; they supply missing netmasks */
+    unsigned n_own_subnets;
+};
+
+/* Fills in @set, whose names are paths. A file that cannot be read gets a refusal. Call
+ * import_set_deinit() in either case. */
+int import_set_read(const struct import_set_source *source, struct import_set *set);
 
 /*
- * The same for `import` and `import compare`, whose @format is given. It fails if a file cannot be
- * read, if --map names something that the files lack, or with --strict if there is a problem. Other
- * refusals become problems in set->plan. With @is_for_cluster, the settings keep to the cluster's
- * feature level, and it prints the report; a comparison wants neither.
+ * The same for `import` and `import compare`, whose @format is given. It applies --map, --charset
+ * and --names of @line, and asks for the encoding. It fails if a file cannot be read, if --map
+ * names something that the files lack, or with --strict if there is a problem. Other refusals
+ * become problems in set->plan. With @is_for_cluster, it keeps to the cluster that is to get the
+ * settings, and prints the report; a comparison wants neither.
  */
 int import_set_convert(
     const struct ctl_line *line,

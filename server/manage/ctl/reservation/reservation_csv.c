@@ -2,8 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/utf8.h"
 #include "server/config/read_file.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/import/import_ask.h"
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
@@ -15,7 +17,8 @@ struct csv_import {
     const struct ctl_line *line;
     const char *path;
     struct bytes file;
-    json_t *answer; /* the latest response */
+    const char *charset, *columns; /* or NULL */
+    json_t *answer;                /* the latest response */
     struct import_counts counts;
 };
 
@@ -41,9 +44,9 @@ static void count_row(struct csv_import *in, const json_t *result)
 
 static int send_file(struct csv_import *in, bool is_dry_run)
 {
-    const char *charset = in->line->values[CTL_OPTION_CHARSET];
+    const char *charset = in->charset;
     char type[128];
-    char query[64];
+    char query[128 + 3 * IMPORT_COLUMNS_MAX];
     struct node_response answer;
     const struct node_request request = { .socket = ctl_socket(in->line),
                                           .route = REQUEST(import_reservations),
@@ -62,6 +65,10 @@ static int send_file(struct csv_import *in, bool is_dry_run)
         has(in, CTL_OPTION_PARTIAL) ? "&partial=yes" : "",
         has(in, CTL_OPTION_UPDATE) ? "&update=yes" : "",
         has(in, CTL_OPTION_EDIT_SETTINGS) ? "&edit-settings=yes" : "");
+    if (in->columns != NULL && in->columns[0] != '\0' &&
+        !url_add_parameter(query, sizeof query, "columns", in->columns)) {
+        return ctl_fail(CTL_USAGE, "--columns is too long");
+    }
 
     int exit = node_call(&request, NULL, &answer);
 
@@ -173,11 +180,56 @@ static int import_file(struct csv_import *in)
     return exit != CTL_DONE ? exit : finish(in, true);
 }
 
-int reservation_import_table(const struct ctl_line *line, const char *path, struct bytes text)
+int reservation_import_table(
+    const struct ctl_line *line, const char *path, struct bytes text, const char *columns)
 {
-    struct csv_import in = { .line = line, .path = path, .file = text };
+    struct csv_import in = { .line = line, .path = path, .file = text, .columns = columns };
     const int exit = import_file(&in);
 
+    json_decref(in.answer);
+    return exit;
+}
+
+/* Sets in->charset if the file needs one. Then *@ret_text gets the file in UTF-8. */
+static int decode(struct csv_import *in, uint8_t **ret_text, size_t *ret_n)
+{
+    struct charset_sample sample = { .n = 0 };
+    int exit = CTL_DONE;
+
+    if (utf8_is_valid(in->file) || memchr(in->file.at, '\0', in->file.n) != NULL) {
+        return CTL_DONE; /* the node refuses what is no text */
+    }
+    charset_sample_add(&sample, in->file);
+    in->charset = in->line->values[CTL_OPTION_CHARSET];
+    while (exit == CTL_DONE &&
+           (in->charset == NULL || config_recode(in->charset, in->file, ret_text, ret_n) != 0)) {
+        exit = import_ask_charset(in->line, in->path, &sample, &in->charset);
+    }
+    return exit;
+}
+
+/* The node gets the file as it is, because UTF-8 could exceed the limit of a request. */
+static int ask_and_import(const struct ctl_line *line, const char *path, struct bytes text)
+{
+    const char *given = line->values[CTL_OPTION_COLUMNS];
+    char columns[IMPORT_COLUMNS_MAX];
+    struct csv_import in = { .line = line, .path = path, .file = text, .columns = columns };
+    uint8_t *recoded = NULL;
+    size_t n = 0;
+
+    if (snprintf(columns, sizeof columns, "%s", given ? given : "") >= (int)sizeof columns) {
+        return ctl_fail(CTL_USAGE, "--columns is too long");
+    }
+
+    int exit = decode(&in, &recoded, &n);
+
+    if (exit == CTL_DONE) {
+        exit = import_ask_columns(line, path, recoded ? bytes_of(recoded, n) : text, columns);
+    }
+    free(recoded);
+    if (exit == CTL_DONE) {
+        exit = import_file(&in);
+    }
     json_decref(in.answer);
     return exit;
 }
@@ -197,7 +249,7 @@ int ctl_reservation_import_csv(const struct ctl_line *line)
     int exit =
         r != 0   ? ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, API_RESERVATIONS_MAX))
         : n == 0 ? ctl_fail(CTL_REFUSED, "%s: the file is empty", path)
-                 : reservation_import_table(line, path, bytes_of(text, n));
+                 : ask_and_import(line, path, bytes_of(text, n));
 
     free(text);
     return exit;

@@ -23,7 +23,9 @@ int ctl_reservation_import(const struct ctl_line *line);
 /* The same with the reservations of @plan, which are from the file @path. */
 int reservation_import_plan(const struct ctl_line *line, const char *path, const struct plan *plan);
 
-/* Does `reservation import` with @text, the contents of the CSV file @path. */
-int reservation_import_table(const struct ctl_line *line, const char *path, struct bytes text);
+/* Does `reservation import` with @text, the CSV file @path in UTF-8. It asks nothing; the chosen
+ * @columns may be NULL. */
+int reservation_import_table(
+    const struct ctl_line *line, const char *path, struct bytes text, const char *columns);
 
 #endif

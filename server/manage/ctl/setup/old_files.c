@@ -17,9 +17,8 @@
 /* Each import takes what it can. */
 static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "" };
 
-int old_files_recognise(struct old_files *f)
+int old_files_recognise(struct old_files *f, const struct ctl_line *asked)
 {
-    const struct ctl_line line = { .values[CTL_OPTION_CHARSET] = f->charset };
     struct host_link links[HOST_LINKS_MAX];
     struct ip4_prefix own[HOST_LINKS_MAX] = { { .length = 0 } };
     unsigned n = 0;
@@ -29,7 +28,7 @@ int old_files_recognise(struct old_files *f)
             own[n++] = links[i - 1].subnet;
         }
     }
-    return import_set_read(&line, own, n, &f->set);
+    return import_set_read(&(struct import_set_source){ &f->charset, asked, own, n }, &f->set);
 }
 
 void old_files_deinit(struct old_files *f)
@@ -41,6 +40,10 @@ int old_files_check(const struct old_files *f)
 {
     int exit = CTL_DONE;
 
+    if (f->set.lacks_charset) {
+        return ctl_fail(
+            CTL_REFUSED, "the files are not in UTF-8; next step: choose their encoding");
+    }
     for (unsigned i = 0; i < f->set.n; i++) {
         const struct import_file *file = &f->set.at[i];
         char line[sizeof ":4294967295"] = "";
@@ -53,6 +56,9 @@ int old_files_check(const struct old_files *f)
 
             exit = ctl_fail(CTL_REFUSED, "%s%s: %s", file->name, line, cause == NULL ? "" : cause);
             free(cause);
+        } else if (file->lacks_columns) {
+            exit =
+                ctl_fail(CTL_REFUSED, "%s: a column is unclear; next step: choose it", file->name);
         }
     }
     return exit;
@@ -117,7 +123,7 @@ bool old_files_have_leases(const struct old_files *f)
 static int import(const struct import_file *file)
 {
     if (file->is_table) {
-        return reservation_import_table(&partial, file->name, file->text);
+        return reservation_import_table(&partial, file->name, file->table, file->columns);
     }
     import_spare_ipv4(&partial, file->plan);
     import_notes_print_losses(file->plan, file->name, false);

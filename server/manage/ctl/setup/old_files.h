@@ -9,14 +9,15 @@
 enum { OLD_FILES_MAX = CTL_REPEATED_MAX };
 
 struct old_files {
-    const char *charset;   /* of text that is not UTF-8; NULL: a guess */
+    const char *charset;   /* of text that is not UTF-8; NULL: not stated */
     struct import_set set; /* the caller gives it the paths as names */
 };
 
-/* Fills in f->set. A file that it refuses is no failure; the others are read without it. */
-int old_files_recognise(struct old_files *f);
+/* Fills in f->set. A file that it refuses is no failure; the others are read without it.
+ * The command @asked asks for the encoding and the columns. If it is NULL, those stay open. */
+int old_files_recognise(struct old_files *f, const struct ctl_line *asked);
 
-/* Fails if a file was refused, and names each with its line and the cause. */
+/* Fails if a file was refused or has an open question, and names each with the cause. */
 int old_files_check(const struct old_files *f);
 
 /* Converts the main file to a network.yaml. It may have errors, and the caller frees it. */

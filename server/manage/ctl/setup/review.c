@@ -6,6 +6,8 @@
 
 #include "server/config/node_home.h"
 #include "server/config/settings_notes.h"
+#include "server/manage/admin/reservations/charset_json.h"
+#include "server/manage/admin/reservations/reservation_csv.h"
 #include "server/manage/ctl/api/settings_text.h"
 #include "server/manage/ctl/init/init_answers.h"
 #include "server/manage/ctl/output/table.h"
@@ -143,42 +145,68 @@ static void ask_about_refused(json_t *questions, const struct import_file *file)
     json_decref(place);
 }
 
-json_t *review_charset(const struct old_files *files)
+static json_t *charset_question(const struct old_files *files)
 {
-    const struct charset_choice *c = &files->set.charset;
+    const bool is_open = files->set.lacks_charset;
 
-    if (c->n < 2) {
-        return NULL;
-    }
-
-    json_t *choices = json_array();
-
-    for (unsigned i = 0; i < c->n; i++) {
-        const struct charset_candidate *one = &c->candidates[i];
-
-        (void)json_array_append_new(
-            choices,
-            json_pack(
-                "{s:s, s:s, s:s}", "value", one->name, "label", one->label, "sample", one->sample));
-    }
     return json_pack(
-        "{s:s, s:s, s:s, s:s, s:s, s:s*, s:o, s:b}",
+        "{s:s, s:s, s:o, s:s, s:s*, s:o, s:b}",
         "id",
         "charset",
         "title",
         "Which of these reads right?",
         "text",
-        "The files do not name the encoding of their comments and names.",
+        is_open && files->charset != NULL
+            ? json_sprintf("Some of the comments and names are not in %s.", files->charset)
+            : json_string("The files do not name the encoding of their comments and names."),
         "label",
         "Encoding",
-        "suggestion",
-        c->name,
         "answer",
-        files->charset,
+        is_open ? NULL : files->charset,
         "choices",
-        choices,
+        charset_choices_json(&files->set.sample, is_open ? files->charset : NULL),
         "needed",
-        false);
+        true);
+}
+
+json_t *review_of_charset(const struct old_files *files)
+{
+    return json_pack(
+        "{s:[o], s:[], s:o}",
+        "questions",
+        charset_question(files),
+        "routers",
+        "warnings",
+        review_host());
+}
+
+/* A table without an open question counts as answered. A page can still assign its names. */
+static json_t *columns_question(const struct import_file *file)
+{
+    struct reservation_csv csv;
+
+    json_decref(reservation_csv_begin(&csv, file->table, file->columns, NULL));
+    return json_pack(
+        "{s:o, s:o, s:s, s:s*, s:{s:s, s:o, s:o*}, s:b}",
+        "id",
+        json_sprintf("columns %s", file->name),
+        "title",
+        json_sprintf("The columns of %s", file->name),
+        "text",
+        "A column that is not chosen, and has no known heading, is ignored.",
+        "answer",
+        file->lacks_columns ? NULL
+        : file->columns     ? file->columns
+                            : "",
+        "table",
+        "file",
+        file->name,
+        "columns",
+        reservation_csv_columns(&csv),
+        "rivals",
+        reservation_csv_question(&csv),
+        "needed",
+        true);
 }
 
 static void review_files(json_t *result, const struct old_files *files)
@@ -195,9 +223,13 @@ static void review_files(json_t *result, const struct old_files *files)
         n_leases += f->n_leases;
         if (f->refusal != NULL) {
             ask_about_refused(questions, f);
+        } else if (f->is_table) {
+            (void)json_array_append_new(questions, columns_question(f));
         }
     }
-    (void)json_array_append_new(questions, review_charset(files));
+    if (files->set.sample.n > 0) {
+        (void)json_array_append_new(questions, charset_question(files));
+    }
     (void)json_object_set_new(
         result,
         "has_losses",

@@ -22,15 +22,17 @@ struct review {
  *   clients get;
  * - `commands` for the old routers (router_commands.h);
  * - `routers`: the `name` of each second router, and the changes for its clients;
- * - `questions` (question.h). That for the encoding has `choices`, and a refused `file` no field;
+ * - `questions` (question.h). That for the encoding has `choices`, that for the columns of a file
+ *   has its `table`, and that for a refused `file` has no field;
  * - `warnings`, each with `title` and `text`;
  * - `files`, each with its `name` and `what` it is; and the number of their `leases`.
  * If the settings have errors, it prints them, and leaves `subnets` out.
  */
 json_t *review_make(const struct review *r);
 
-/* Returns the question for the encoding of @files, or NULL if there is no doubt. */
-json_t *review_charset(const struct old_files *files);
+/* Returns the review of @files whose encoding is open. It has only that question, because their
+ * texts are unfit for anything else. */
+json_t *review_of_charset(const struct old_files *files);
 
 /* Returns the warnings about this host alone. */
 json_t *review_host(void);

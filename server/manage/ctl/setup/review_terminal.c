@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/manage/ctl/init/init_answers.h"
 #include "server/manage/ctl/output/review_text.h"
 #include "server/services/json/member.h"
 
@@ -17,15 +16,8 @@ static int fail_unanswered(void)
 
 static void print_question(const char *prefix, const json_t *q)
 {
-    const json_t *choices = json_object_get(q, "choices");
-
     review_text_line("%s%s", prefix, member_text(q, "title"));
     review_text_line("  %s", member_text(q, "text"));
-    for (size_t i = 0; i < json_array_size(choices); i++) {
-        const json_t *choice = json_array_get(choices, i);
-
-        review_text_line("  %-13s %s", member_text(choice, "value"), member_text(choice, "sample"));
-    }
 }
 
 static void print_review(const json_t *review)
@@ -56,35 +48,6 @@ static void print_review(const json_t *review)
 }
 
 /* --- the answers --- */
-
-static bool is_choice(const json_t *q, const char *answer)
-{
-    const json_t *choices = json_object_get(q, "choices");
-
-    for (size_t i = 0; i < json_array_size(choices); i++) {
-        if (strcmp(member_text(json_array_get(choices, i), "value"), answer) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-int review_terminal_charset(
-    const struct ctl_line *line, const struct old_files *files, char ret_charset[CTL_ANSWER_MAX])
-{
-    json_t *q = ctl_is_interactive(line) && files->charset == NULL ? review_charset(files) : NULL;
-    int exit = CTL_DONE;
-
-    ret_charset[0] = '\0';
-    while (q != NULL && exit == CTL_DONE && !is_choice(q, ret_charset)) {
-        print_question("", q);
-        if (!ctl_prompt(member_text(q, "label"), member_text(q, "suggestion"), ret_charset)) {
-            exit = fail_unanswered();
-        }
-    }
-    json_decref(q);
-    return exit;
-}
 
 static bool is_kind(const json_t *q, const char *kind)
 {
@@ -179,8 +142,7 @@ static int ask_all(
                                  (json_object_get(answers, member_text(q, "id")) != NULL ||
                                   option_for(line, q, &option) == NULL);
 
-        if (is_answered || json_object_get(q, "choices") != NULL ||
-            (!may_prompt && option_for(line, q, &option) == NULL)) {
+        if (is_answered || (!may_prompt && option_for(line, q, &option) == NULL)) {
             i++;
             continue;
         }

@@ -1,15 +1,9 @@
 #ifndef SERVER_CTL_SETUP_REVIEW_TERMINAL_H
 #define SERVER_CTL_SETUP_REVIEW_TERMINAL_H
 
-#include "server/manage/ctl/init/init_answers.h"
 #include "server/manage/ctl/setup/review.h"
 
 /* The review of `leasehold setup`. The functions print any error, and return the exit code. */
-
-/* On a terminal, asks for the encoding of @files if that is ambiguous. Otherwise @ret_charset is
- * empty. */
-int review_terminal_charset(
-    const struct ctl_line *line, const struct old_files *files, char ret_charset[CTL_ANSWER_MAX]);
 
 /* Takes the answers from --router, --dns and the terminal, and prints the review of @settings.
  * *@ret_settings gets them with the answers; the caller frees it. */

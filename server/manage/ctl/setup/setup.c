@@ -30,32 +30,18 @@ static bool has_own_settings(const struct ctl_line *line)
     return ending != NULL && (strcmp(ending, ".yaml") == 0 || strcmp(ending, ".yml") == 0);
 }
 
-static int read_files(const struct ctl_line *line, const char *charset, struct old_files *files)
+static int read_files(const struct ctl_line *line, struct old_files *files)
 {
     *files =
-        (struct old_files){ .charset = charset,
+        (struct old_files){ .charset = line->values[CTL_OPTION_CHARSET],
                             .set.n = has_own_settings(line) ? 0 : (unsigned)line->n_arguments };
     for (unsigned i = 0; i < files->set.n; i++) {
         files->set.at[i].name = line->arguments[i];
     }
 
-    const int exit = old_files_recognise(files);
+    const int exit = old_files_recognise(files, line);
 
     return exit == CTL_DONE ? old_files_check(files) : exit;
-}
-
-/* Reads the files, and again if their encoding had to be asked for. @charset gets that answer. */
-static int open_files(
-    const struct ctl_line *line, char charset[CTL_ANSWER_MAX], struct old_files *files)
-{
-    int exit = read_files(line, line->values[CTL_OPTION_CHARSET], files);
-
-    exit = exit == CTL_DONE ? review_terminal_charset(line, files, charset) : exit;
-    if (exit == CTL_DONE && charset[0] != '\0') {
-        old_files_deinit(files);
-        exit = read_files(line, charset, files);
-    }
-    return exit;
 }
 
 /* Makes valid settings before anything is written. The caller frees them, also on failure. */
@@ -226,14 +212,13 @@ static bool has_lease_file(const struct old_files *files)
 int ctl_setup(const struct ctl_line *line)
 {
     struct old_files files;
-    char charset[CTL_ANSWER_MAX] = "";
     struct ip4 own = IP4_ANY;
     char *settings = NULL;
 
     (void)unsetenv("LEASEHOLD_NODE"); /* all requests are for this host's node */
     (void)unsetenv("LEASEHOLD_SOCKET");
 
-    int exit = open_files(line, charset, &files);
+    int exit = read_files(line, &files);
 
     if (exit == CTL_DONE) {
         exit = (has_own_settings(line) ? plan_own : plan)(line, &files, &own, &settings);

@@ -266,10 +266,15 @@ static int review(struct step *s)
     const char *edited = text_of(s, "settings", NULL);
     json_t *answers = json_object();
     char *made = NULL;
-    int exit = old_files_recognise(&s->files);
+    int exit = old_files_recognise(&s->files, NULL);
 
     if (exit == CTL_DONE && !member_is_true(s->order, "partial")) {
         exit = old_files_check(&s->files);
+    }
+    if (exit == CTL_DONE && s->files.set.lacks_charset) {
+        (void)json_object_update_new(s->result, review_of_charset(&s->files));
+        put(s, "answers", answers);
+        return CTL_DONE;
     }
     if (exit == CTL_DONE) {
         old_files_report(&s->files);
@@ -311,7 +316,7 @@ static int start(struct step *s)
         .comment = "the first settings",
         .is_forced = is_forced(s),
     };
-    int exit = old_files_recognise(&s->files);
+    int exit = old_files_recognise(&s->files, NULL);
 
     exit = exit == CTL_DONE ? old_files_check(&s->files) : exit;
     exit = exit == CTL_DONE ? switch_over_run(&order) : exit;

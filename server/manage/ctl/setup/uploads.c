@@ -80,6 +80,7 @@ int uploads_store(const json_t *list, struct old_files *ret_files)
         const char *name = json_string_value(json_object_get(file, "name"));
 
         name = name == NULL ? NULL : unused_name(name, names[set->n]);
+        set->at[set->n].columns = json_string_value(json_object_get(file, "columns"));
         set->at[set->n++].name = name;
         exit = store(name, json_string_value(json_object_get(file, "content")));
     }

@@ -1,0 +1,29 @@
+#ifndef SERVER_CTL_IMPORT_IMPORT_ASK_H
+#define SERVER_CTL_IMPORT_IMPORT_ASK_H
+
+#include "server/config/charset_choice.h"
+#include "server/manage/ctl/common/command.h"
+
+/*
+ * Asks what an imported file leaves open. On a terminal, a person answers. Otherwise the functions
+ * print the option for each answer, and fail. They return the exit code.
+ */
+enum { IMPORT_COLUMNS_MAX = 1024 };
+
+/* Asks in which encoding @sample reads right. *@charset is the one that has failed, or NULL, and
+ * gets the answer. @name is that of the file, or NULL for several. */
+int import_ask_charset(
+    const struct ctl_line *line,
+    const char *name,
+    const struct charset_sample *sample,
+    const char **charset);
+
+/* Asks until no column of @table, which is UTF-8, is open. @columns has the choices so far, as
+ * --columns takes them, and gets the answers. Other errors of the table are left to its import. */
+int import_ask_columns(
+    const struct ctl_line *line,
+    const char *name,
+    struct bytes table,
+    char columns[IMPORT_COLUMNS_MAX]);
+
+#endif
