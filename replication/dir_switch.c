@@ -15,11 +15,13 @@
 #include "base/log.h"
 #include "replication/dir_file.h"
 #include "replication/loans_file.h"
+#include "storage/db/set_aside.h"
 
 static const char partial_name[] = "next.partial";
 static const char next_name[] = "next";
 static const char old_name[] = "old";
 static const char fenced_name[] = "fenced";
+static const char database_name[] = "leases.db";
 
 #define KEPT_FORMAT "replaced-%Y%m%dT%H%M%SZ"
 
@@ -88,12 +90,12 @@ void dir_switch_abort(const char *dir)
 /* Returns whether the file @name is of the cluster, rather than of the host or the operator. */
 static bool is_of_cluster(const char *name)
 {
-    static const char database[] = "leases.db"; /* also its WAL and the mark of a damaged one */
-
-    return strncmp(name, database, sizeof database - 1) == 0 || strcmp(name, "raft") == 0 ||
-           strcmp(name, "identity") == 0 || strcmp(name, "reached") == 0 ||
-           strcmp(name, fenced_name) == 0 || strcmp(name, DIR_STANDING_BACK) == 0 ||
-           strcmp(name, DIR_UNHEARD) == 0 || strcmp(name, LOANS_FILE_NAME) == 0;
+    /* The database's name also begins those of its WAL and of the mark of a damaged one. */
+    return strncmp(name, database_name, sizeof database_name - 1) == 0 ||
+           strcmp(name, "raft") == 0 || strcmp(name, "identity") == 0 ||
+           strcmp(name, "reached") == 0 || strcmp(name, fenced_name) == 0 ||
+           strcmp(name, DIR_STANDING_BACK) == 0 || strcmp(name, DIR_UNHEARD) == 0 ||
+           strcmp(name, LOANS_FILE_NAME) == 0;
 }
 
 static int move_files(const char *from, const char *to)
@@ -202,14 +204,25 @@ int dir_switch_keep(const char *dir, const char *parent, const char *old)
     return r;
 }
 
+/* Moves the cluster's files from @dir to @old, and keeps that. */
+static int put_aside(const char *dir, const char *next, const char *old)
+{
+    char database[PATH_MAX];
+
+    if (path_of(dir, database_name, database) != 0 || set_aside_disconnect(database) != 0 ||
+        move_files(dir, old) != 0) {
+        return ERR_IO;
+    }
+    return dir_switch_keep(dir, next, old);
+}
+
 static int finish(const char *dir, const char *next)
 {
     char old[PATH_MAX];
     int r = path_of(next, old_name, old);
 
     if (r == 0 && access(old, F_OK) == 0) {
-        r = move_files(dir, old);
-        r = r == 0 ? dir_switch_keep(dir, next, old) : r;
+        r = put_aside(dir, next, old);
     } else if (r == 0 && errno != ENOENT) {
         r = failed("open", old);
     }

@@ -118,6 +118,39 @@ static int delete(const char *path, const char *suffix)
     return unlink(file) != 0 && errno != ENOENT ? failed(file, "unlink") : 0;
 }
 
+/*
+ * Every connection maps the -shm file, reads its header before each transaction, and fails with
+ * SQLITE_CANTOPEN if that is intact but of an unknown version (sqlite.org/walformat.html). This
+ * needs no disk space, works on a damaged database, and changes neither that nor its WAL.
+ */
+int set_aside_disconnect(const char *path)
+{
+    enum { N_WORDS = 12, IS_INIT = 3, CHECKSUM = 10 };
+
+    uint32_t headers[2][N_WORDS] = { { [IS_INIT] = 0x01010101 } }; /* in either byte order */
+    uint32_t *header = headers[0], *sum = header + CHECKSUM;
+    char shm[PATH_MAX];
+
+    for (unsigned i = 0; i < CHECKSUM; i += 2) {
+        sum[0] += header[i] + sum[1];
+        sum[1] += header[i + 1] + sum[0];
+    }
+    memcpy(headers[1], header, sizeof headers[1]);
+    if (!with_suffix(path, "-shm", shm)) {
+        return ERR_IO;
+    }
+
+    const int fd = open(shm, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+
+    if (fd < 0 ? errno != ENOENT : write(fd, headers, sizeof headers) < 0) {
+        (void)failed(shm, "write"); /* no reason for the node not to serve */
+    }
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return delete (path, "-shm"); /* a new connection makes another from the WAL */
+}
+
 int set_aside_unmark(const char *path)
 {
     return delete (path, mark_suffix);
@@ -137,7 +170,10 @@ int set_aside_delete_outgrown(const char *path)
 {
     char outgrown[PATH_MAX];
 
-    return with_suffix(path, outgrown_suffix, outgrown) ? set_aside_delete(outgrown) : ERR_IO;
+    if (!with_suffix(path, outgrown_suffix, outgrown) || set_aside_disconnect(outgrown) != 0) {
+        return ERR_IO;
+    }
+    return set_aside_delete(outgrown);
 }
 
 bool set_aside_find_outgrown(const char *path, char out[PATH_MAX])
@@ -151,8 +187,11 @@ int set_aside_take_back(const char *path)
     char outgrown[PATH_MAX];
     int r = 0;
 
-    if (access(path, F_OK) == 0 || !set_aside_find_outgrown(path, outgrown)) {
+    if (access(path, F_OK) == 0) {
         return 0;
+    }
+    if (!set_aside_find_outgrown(path, outgrown)) {
+        return set_aside_disconnect(path); /* an operator may have deleted it */
     }
     for (unsigned i = ARRAY_LENGTH(suffixes); r == 0 && i > 0; i--) {
         r = move(outgrown, path, suffixes[i - 1]);
@@ -168,6 +207,10 @@ int set_aside_move(const char *path)
     char text[LOG_TEXT_MAX];
 
     if (is_outgrown ? !with_suffix(path, outgrown_suffix, to) : !set_aside_name(path, to)) {
+        return ERR_IO;
+    }
+    /* An outgrown database may be taken back, so it keeps its readers until it is deleted. */
+    if (!is_outgrown && set_aside_disconnect(path) != 0) {
         return ERR_IO;
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(suffixes); i++) {

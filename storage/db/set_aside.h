@@ -25,6 +25,11 @@ extern const char set_aside_outgrown[], set_aside_unfinished[];
 bool set_aside_is_marked(const char *path);
 int set_aside_unmark(const char *path); /* returns 0 or ERR_IO */
 
+/* Makes all further queries fail that other programs send on their connections to the closed
+ * database at @path. Call it before that is replaced, or they would show the past for ever. Returns
+ * 0 or ERR_IO. */
+int set_aside_disconnect(const char *path);
+
 /* Renames the closed database at @path to set_aside_name(), or an outgrown one to
  * "@path.outgrown". Removes the marker. Returns 0 or ERR_IO. */
 int set_aside_move(const char *path);

@@ -14,6 +14,7 @@
 #include "replication/dir_switch.h"
 #include "server/services/home/remains.h"
 #include "server/services/pki/own_files.h"
+#include "storage/db/set_aside.h"
 
 #define FORMER_CONFIG FORMER_FILES_DIR "/config"
 #define FORMER_FILE   FORMER_CONFIG "/node.yaml"
@@ -66,6 +67,10 @@ static int move_all(const char *from, const char *to)
 
 int former_files_put_aside(void)
 {
+    if (set_aside_disconnect(NODE_HOME_DATA "/leases.db") != 0) {
+        return EIO;
+    }
+
     int error = mkdir(FORMER_FILES_DIR, 0750) == 0 && mkdir(FORMER_CONFIG, 0750) == 0 ? 0 : errno;
 
     error = error == 0 ? move_if_there(NODE_HOME_FILE, FORMER_FILE) : error;

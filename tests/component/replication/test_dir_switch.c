@@ -1,6 +1,7 @@
 #include <errno.h>
 #include <glob.h>
 #include <signal.h>
+#include <sqlite3.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -221,6 +222,30 @@ TEST(a_fence_is_killed_at_each_step)
     break_each_step(fence);
 }
 
+TEST(a_program_that_stays_connected_fails_and_the_kept_database_still_opens)
+{
+    static const char query[] = "SELECT * FROM leases";
+    sqlite3 *poller = NULL;
+    char kept[PATH_MAX];
+
+    dir_make(dir);
+
+    struct store *s = new_store(dir, "leases.db");
+
+    assert_int_equal(sqlite3_open(file_in(dir, "leases.db"), &poller), SQLITE_OK);
+    assert_int_equal(sqlite3_exec(poller, query, NULL, NULL, NULL), SQLITE_OK);
+    (void)store_free(s);
+    fence();
+    assert_int_equal(sqlite3_exec(poller, query, NULL, NULL, NULL), SQLITE_CANTOPEN);
+    assert_int_equal(sqlite3_close(poller), SQLITE_OK);
+
+    assert_true(dir_switch_last_kept(dir, kept));
+    assert_int_equal(sqlite3_open(file_in(kept, "leases.db"), &poller), SQLITE_OK);
+    assert_int_equal(sqlite3_exec(poller, query, NULL, NULL, NULL), SQLITE_OK);
+    assert_int_equal(sqlite3_close(poller), SQLITE_OK);
+    dir_remove(dir);
+}
+
 static int set_up(void **state)
 {
     struct script script;
@@ -257,6 +282,7 @@ static int tear_down(void **state)
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_program_that_stays_connected_fails_and_the_kept_database_still_opens),
         cmocka_unit_test(a_recovery_is_killed_at_each_step),
         cmocka_unit_test(a_recovery_finds_the_disk_full_at_each_step),
         cmocka_unit_test(a_fence_is_killed_at_each_step),
