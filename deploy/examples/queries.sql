@@ -13,10 +13,10 @@ select hw_address, hostname, started_at, ended_at, reason
 from history
 where address = '192.168.1.102'
 order by started_at_ms desc;
---   hw_address         hostname  started_at                ended_at                  reason
---   3c:22:fb:00:01:02  ada-book  2026-03-02T07:00:00.000Z
---   52:54:00:00:01:07  test-vm   2026-02-28T00:00:00.000Z  2026-02-28T11:00:00.000Z  released
---   00:11:22:00:01:05  scale     2026-02-09T16:00:00.000Z  2026-02-13T00:00:00.000Z  moved
+--   hw_address         hostname  started_at               ended_at                 reason
+--   3c:22:fb:00:01:02  ada-book  2026-03-02 07:00:00.000
+--   52:54:00:00:01:07  test-vm   2026-02-28 00:00:00.000  2026-02-28 11:00:00.000  released
+--   00:11:22:00:01:05  scale     2026-02-09 16:00:00.000  2026-02-13 00:00:00.000  moved
 
 -- Who had this address at that moment?
 select hw_address, client_id, hostname, node
@@ -63,7 +63,7 @@ where address_n >> 8 = 192 << 8 | 168 << 8 | 1 and state in ('expired', 'release
   and client_id not in (select client_id from active_leases where address_n >> 8 = 192 << 8 | 168 << 8 | 1)
 order by expires_at_ms;
 --   address        hw_address         hostname  last_seen
---   192.168.1.105  00:11:22:00:01:05  scale     2026-02-17T04:30:00.000Z
+--   192.168.1.105  00:11:22:00:01:05  scale     2026-02-17 04:30:00.000
 
 -- Which vendors (OUIs) are most common in a network?
 select substr(client_id, 3, 6) as oui, count(*) as clients
@@ -113,15 +113,15 @@ from history
 where coalesce(ended_at_ms, started_at_ms) > (select cluster_time_ms from cluster) - 86400000
 order by coalesce(ended_at_ms, started_at_ms) desc, ended_at is null
 limit 20;
---   at                        what     address        hostname
---   2026-03-02T11:00:00.000Z  new      10.20.0.12     ada-book
---   2026-03-02T10:30:00.000Z  new      10.20.0.11
---   2026-03-02T10:00:00.000Z  new      192.168.1.103  ada-book
---   2026-03-02T09:00:00.000Z  new      10.20.0.10     phone
---   2026-03-02T07:00:00.000Z  moved    192.168.1.103  ada-book
---   2026-03-02T07:00:00.000Z  new      192.168.1.102  ada-book
---   2026-03-02T05:30:00.000Z  revoked  10.20.0.10     tablet
---   2026-03-02T03:00:00.000Z  expired  10.20.0.11     phone
+--   at                       what     address        hostname
+--   2026-03-02 11:00:00.000  new      10.20.0.12     ada-book
+--   2026-03-02 10:30:00.000  new      10.20.0.11
+--   2026-03-02 10:00:00.000  new      192.168.1.103  ada-book
+--   2026-03-02 09:00:00.000  new      10.20.0.10     phone
+--   2026-03-02 07:00:00.000  moved    192.168.1.103  ada-book
+--   2026-03-02 07:00:00.000  new      192.168.1.102  ada-book
+--   2026-03-02 05:30:00.000  revoked  10.20.0.10     tablet
+--   2026-03-02 03:00:00.000  expired  10.20.0.11     phone
 
 -- Which clients of a subnet also have an address elsewhere?
 select client_id, address, network, hostname
@@ -147,24 +147,24 @@ from leases
 where state = 'declined'
 order by address_n;
 --   address        hw_address         held_until
---   192.168.1.106  52:54:00:00:01:06  2026-03-02T12:30:00.000Z
+--   192.168.1.106  52:54:00:00:01:06  2026-03-02 12:30:00.000
 
 -- Who is blocked, and by whom?
 select kind, value, comment, author, put_at
 from blocks
 order by put_at_ms;
 --   kind       value          comment                 author  put_at
---   hw-prefix  0c:47:89       cameras that call home  ada     2026-03-01T12:00:00.000Z
---   address    192.168.1.110  the old router          root    2026-03-02T10:06:40.000Z
+--   hw-prefix  0c:47:89       cameras that call home  ada     2026-03-01 12:00:00.000
+--   address    192.168.1.110  the old router          root    2026-03-02 10:06:40.000
 
 -- Who changed the settings, when and why?
 select version, applied_at, author, comment, in_force
 from settings
 order by version desc;
---   version  applied_at                author             comment                           in_force
---   3        2026-03-02T10:00:00.000Z  token night-shift  shorter leases                    1
---   2        2026-02-27T13:46:40.000Z  ada                guests in a network of their own  0
---   1        2026-02-13T16:26:40.000Z  root               first                             0
+--   version  applied_at               author             comment                           in_force
+--   3        2026-03-02 10:00:00.000  token night-shift  shorter leases                    1
+--   2        2026-02-27 13:46:40.000  ada                guests in a network of their own  0
+--   1        2026-02-13 16:26:40.000  root               first                             0
 
 -- Does this node have the same database as the others?
 select node, applied_index, digest

@@ -58,8 +58,8 @@ where l.network = 'net7';
 -- where the client is now that had an address at some moment
 select h.hw_address, h.circuit_id, l.address, l.circuit_id
 from history h left join active_leases l on l.hw_address = h.hw_address
-where h.address = '10.0.7.20' and h.started_at <= '2026-02-20T12:00:00.000Z'
-  and (h.ended_at is null or h.ended_at > '2026-02-20T12:00:00.000Z');
+where h.address = '10.0.7.20' and h.started_at <= '2026-02-20 12:00:00.000'
+  and (h.ended_at is null or h.ended_at > '2026-02-20 12:00:00.000');
 
 -- the past of the client that has an address now
 select h.address, h.started_at, h.ended_at, h.reason

@@ -1,10 +1,13 @@
 """Other programs open a node's database: none keeps it from its clients, and none fills its disk."""
+import contextlib
+import json
 import os
 import re
 import shutil
 import sqlite3
 import subprocess
 import sys
+import time
 
 import pytest
 from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
@@ -77,6 +80,57 @@ def test_a_start_waits_for_who_has_locked_the_database_and_names_it(lab):
     holder.end()
     assert wait_for(node.is_ready)
     assert RawClient(lab, lab.add_client("late", "02:00:00:00:aa:02")).obtain()
+
+
+def test_sql_compares_times_rightly_and_everything_else_has_rfc_3339(lab):
+    node = lab.nodes[1]
+    client = RawClient(lab, lab.add_client("desk", None))
+    assert client.obtain()
+    node.ctl("reservation", "add", client.address, "--hw-address", client.mac.hex(":"))
+    node.ctl("block", "add", "--hw-address", "02:00:00:00:00:99")
+    running = "select expires_at from leases where expires_at between datetime('now') and datetime('now', '+3 hours')"
+    [(end,)] = node.sql(running)
+    assert json.loads(node.ctl("sql", running, "--json")) == [{"expires_at": end}]
+    assert json.loads(node.ctl("who", client.address, "--json"))[0]["expires_at"] == end.replace(" ", "T") + "Z"
+    for words in "events", "reservation list", "block list", "settings history", f"who {client.address}":
+        times = re.findall(r"\d{4}-\d\d-\d\d(.)[\d:.]{12}(Z?)", node.ctl(*words.split(), "--json"))
+        assert set(times) == {("T", "Z")}, words
+
+
+@pytest.mark.parametrize("way", ["rebuild", "outgrown", "deletion"])
+def test_a_connection_fails_once_its_file_is_replaced(lab, way):
+    node, query = lab.nodes[1], "select count(*) from networks"
+    with contextlib.closing(sqlite3.connect(f"file:{node.database}?mode=ro", uri=True)) as poller:
+        assert poller.execute(query).fetchall() == [(1,)]
+        node.stop()
+        if way == "deletion":
+            os.remove(node.database)
+        else:
+            with open(node.database + ".set-aside", "w") as mark:
+                mark.write(way)
+        node.start()
+        lab.wait_until_serving()
+        for _ in range(2):
+            with pytest.raises(sqlite3.OperationalError, match="unable to open"):
+                poller.execute(query)
+    assert node.sql(query) == [(1,)]
+
+
+def test_the_copy_of_the_manual_ends_while_the_file_is_written(tmp_path):
+    with open(os.path.join(os.path.dirname(__file__), "../../docs/SQL.md")) as page:
+        recipe = re.search(r"# Copy the database\n.*?```\n(.*?)```", page.read(), re.S)[1]
+    recipe = re.sub("/var/lib/leasehold|/tmp", str(tmp_path), recipe)
+    with contextlib.closing(sqlite3.connect(tmp_path / "leases.db", isolation_level=None)) as writer:
+        writer.executescript("pragma synchronous = off; create table cluster (n); insert into cluster values (0);"
+                             "create table filling as select zeroblob(100000000); pragma journal_mode = wal")
+        writer.execute("update cluster set n = 1")
+        with subprocess.Popen(["timeout", "20", "sh", "-c", recipe]) as copying:
+            while copying.poll() is None:
+                writer.execute("update cluster set n = n + 1")
+                time.sleep(0.002)
+    assert copying.returncode == 0
+    with contextlib.closing(sqlite3.connect(tmp_path / "copy.db")) as copy:
+        assert copy.execute("select n from cluster").fetchone()[0] > 0
 
 
 def write_much(lab, number):

@@ -54,7 +54,7 @@ def test_a_guest_of_a_lone_node_is_kept_and_a_restart_leaves_a_gap():
         reunite(lab)
         assert wait_for(lambda: who(dead, guest.address)[0] == [("guest", "released")])
         (started_at,), = dead.sql("select started_at from history where hostname = 'guest'")
-        assert who(dead, guest.address, "--at", started_at) == ([("guest", "released")], "")
+        assert who(dead, guest.address, "--at", started_at + "Z") == ([("guest", "released")], "")
         (ended_at,), = dead.sql(f"select ended_at from history_gaps where node = {last.number}")
         assert f"node {last.number} gave without quorum" in who(dead, early.address, "--at", ended_at)[1]
 

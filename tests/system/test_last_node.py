@@ -59,7 +59,7 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
                 assert "are unreachable" in page.driver.execute_script("return document.querySelector('main .grave').innerText")
                 page.looks_right(f"no-quorum-{name}")
 
-        expiry = last.sql("select expires_at from leases")[0][0]
+        expiry = last.sql("select strftime('%Y-%m-%dT%H:%M:%fZ', expires_at) from leases")[0][0]
         last.wait_until(lambda status: status["cluster_time"] > expiry)
         assert laptop.renew().yiaddr == found[1][0]
         assert ask(host, last.address, f"laptop.{ZONE}") == found, "the name lasts as long as the address"

@@ -86,7 +86,8 @@ def test_clocks_that_are_put_right_give_no_address_away(lab):
         faults.set_skew(node, 3 * faults.HOUR_MS)
     assert wait_for(lambda: all("event=clocks-put-right" in n.log_text() for n in nodes))
     assert last.obtain(5) is None
-    assert wait_for(lambda: before != listed() == lab.nodes[1].sql("select held_until from leases order by address_n"))
+    stored = "select strftime('%Y-%m-%dT%H:%M:%fZ', held_until) from leases order by address_n"
+    assert wait_for(lambda: before != listed() == lab.nodes[1].sql(stored))
     for client in first:
         assert client.rebind(5).type == ACK
     assert wait_for(lambda: all(hours_ahead(n) == 3 for n in nodes))

@@ -221,8 +221,8 @@ def test_an_export_tells_why_it_has_failed(cluster):
     assert outcome(export(node, "select * from nothing_"))[::2] == (1, "leasehold: no such table: nothing_\n")
     assert outcome(export(node, f"{ONES}) select json(iif(n < 3, n, '{{')) from r")) == (
         1, 3, "leasehold: the result is incomplete after 2 rows: malformed JSON\n")
-    code, _, said = outcome(export(node, "select 1 from leases where expires_at < datetime('now')"))
-    assert code == 0 and "warning: expires_at is compared with a time in another format" in said
+    code, _, said = outcome(export(node, "select 1 from leases where expires_at < '2026-03-02T15:00'"))
+    assert code == 1 and "a time with a T would compare wrongly" in said
 
 
 def test_answers_that_nobody_reads_take_a_bounded_part(cluster):

@@ -113,7 +113,7 @@ def test_a_time_can_be_typed_as_it_is_shown(lab):
     assert address in at_terminal(node, "who", address, "--at", later)[0], (started, later)
     said, _ = at_terminal(node, "who", address, "--at", later[:-4].strip())
     assert "is read as UTC" in said
-    assert "UTC" not in node.ctl("who", address, "--at", started)
+    assert "UTC" not in node.ctl("who", address, "--at", started + "Z")
 
 
 def test_a_person_sees_the_numbers_of_raft_only_on_request(lab):

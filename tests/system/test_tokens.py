@@ -106,7 +106,7 @@ def test_what_has_expired_stays_so_when_all_clocks_say_1970():
             return sorted(t["state"] for t in json.loads(ask(node, "GET", "/v1/join-tokens", lasting)[2])["join_tokens"])
 
         def is_logged(expiry):
-            return wait_for(lambda: node.sql("select cluster_time from cluster")[0][0] >= expiry)
+            return wait_for(lambda: node.sql(f"select julianday(cluster_time) >= julianday('{expiry}') from cluster")[0][0])
         for lifetime in ("1d", "4s"):
             made = json.loads(ask(node, "POST", "/v1/join-tokens", lasting, json.dumps({"for": lifetime}), headers=JSON)[2])
         assert is_logged(made["expires_at"])

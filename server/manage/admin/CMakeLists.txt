@@ -204,6 +204,7 @@ add_library(admin STATIC
   setup/waiting.c
   sql/query_gate.c
   sql/sql_process.c
+  sql/sql_times.c
   status/advice.c
   status/alert_list.c
   status/alert_spec.c

@@ -21,7 +21,6 @@ add_library(ctl STATIC
   output/refused.c
   output/review_text.c
   output/screen.c
-  output/sql_advice.c
   output/sql_rows.c
   output/table.c
   api/added_reservations.c

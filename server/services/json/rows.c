@@ -103,15 +103,42 @@ static json_t *cell_value(const struct query_cell *cell)
     return number != NULL ? number : rows_text(cell->text);
 }
 
+/* The views name their columns of times in these ways. */
+static bool is_time_column(const char *name)
+{
+    const char *word = strrchr(name, '_');
+
+    word = word == NULL ? name : word + 1;
+    return strcmp(word, "at") == 0 || strcmp(word, "until") == 0 || strcmp(name, "since") == 0 ||
+           strcmp(name, "cluster_time") == 0;
+}
+
+/* Like cell_value(), but gives a time of the views in RFC 3339. */
+static json_t *member_value(const char *name, const struct query_cell *cell)
+{
+    enum { LENGTH = sizeof "2026-03-02 12:24:00.000" - 1, SPACE = sizeof "2026-03-02" - 1 };
+
+    char time[LENGTH + 1];
+
+    if (cell->text == NULL || strlen(cell->text) != LENGTH || name == NULL ||
+        !is_time_column(name)) {
+        return cell_value(cell);
+    }
+    memcpy(time, cell->text, LENGTH);
+    time[SPACE] = 'T';
+    time[LENGTH] = 'Z';
+    return json_stringn(time, sizeof time);
+}
+
 static json_t *row_value(struct builder *b, unsigned n, const struct query_cell *cells)
 {
     json_t *row = b->shape == ROWS_AS_ARRAYS ? json_array() : json_object();
 
     for (unsigned i = 0; i < n && row != NULL; i++) {
-        json_t *value = cell_value(&cells[i]);
         const char *name = json_string_value(json_array_get(b->names, i));
-        int r = b->shape == ROWS_AS_ARRAYS ? json_array_append_new(row, value)
-                                           : json_object_set_new(row, name, value);
+        int r = b->shape == ROWS_AS_ARRAYS
+                    ? json_array_append_new(row, cell_value(&cells[i]))
+                    : json_object_set_new(row, name, member_value(name, &cells[i]));
 
         b->has_failed = r != 0 || b->has_failed;
     }

@@ -32,8 +32,8 @@ struct rows {
 };
 
 enum rows_shape {
-    ROWS_AS_ARRAYS,
-    ROWS_AS_OBJECTS, /* keys are the column names */
+    ROWS_AS_ARRAYS,  /* the cells as SQL gives them */
+    ROWS_AS_OBJECTS, /* for the API and hooks: keys are the column names, and times are RFC 3339 */
 };
 
 /* Runs @sql. Returns 0, after which *@ret_rows needs rows_deinit(); a query_outcome other than

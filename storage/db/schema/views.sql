@@ -1,7 +1,8 @@
 -- The views, the interface for people and programs. A program that finds a database of an older version makes them anew.
 --
--- Addresses are dotted text, MAC addresses colon hex, client ids hex. Times are ISO 8601 in
--- UTC, with the same in milliseconds since 1970 in a column that ends in _ms; "never" there is NULL.
+-- Addresses are dotted text, MAC addresses colon hex, client ids hex. Times are in UTC, written as SQLite's own are, so that
+-- both compare rightly. A column that ends in _ms has the same in milliseconds since 1970; "never" there is NULL. The API tells a
+-- time by the name of its column (server/services/json/rows.c).
 -- The tables have cluster time, which never jumps, and `wall` has its offset to wall time. Text that
 -- came from a client is shown as it is when it is printable ASCII, as 0x and hex otherwise. Only SQLite's own functions are used, so that any client of
 -- the database can read them.
@@ -66,10 +67,10 @@ SELECT *,
         '0x' || lower(hex(user_class)), CAST(user_class AS TEXT)) AS user_class_text,
     iif(instr(client_hostname, x'00') OR CAST(client_hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(client_hostname)), CAST(client_hostname AS TEXT)) AS client_hostname_text,
-    strftime('%Y-%m-%dT%H:%M:%fZ', started_at_wall / 1000.0, 'unixepoch') AS started_at,
-    strftime('%Y-%m-%dT%H:%M:%fZ', renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
-    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', expires_at_wall / 1000.0, 'unixepoch'), 'never') AS expires_at, -- the promise
-    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', held_until_wall / 1000.0, 'unixepoch'), 'never') AS held_until -- no other client gets it before
+    strftime('%Y-%m-%d %H:%M:%f', started_at_wall / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%d %H:%M:%f', renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
+    coalesce(strftime('%Y-%m-%d %H:%M:%f', expires_at_wall / 1000.0, 'unixepoch'), 'never') AS expires_at, -- the promise
+    coalesce(strftime('%Y-%m-%d %H:%M:%f', held_until_wall / 1000.0, 'unixepoch'), 'never') AS held_until -- no other client gets it before
 FROM (SELECT *,
     started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
     renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
@@ -129,10 +130,10 @@ WHERE state = 'bound'
 -- row stays bound until its hold ends. Below feature level 8 a lease that has run out stays open until then, as its stored row will.
 CREATE VIEW history_rows AS
 SELECT *,
-    strftime('%Y-%m-%dT%H:%M:%fZ', started_at_wall / 1000.0, 'unixepoch') AS started_at,
-    strftime('%Y-%m-%dT%H:%M:%fZ', renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
-    strftime('%Y-%m-%dT%H:%M:%fZ', ended_at_wall / 1000.0, 'unixepoch') AS ended_at,
-    strftime('%Y-%m-%dT%H:%M:%fZ', expires_at_wall / 1000.0, 'unixepoch') AS expires_at,
+    strftime('%Y-%m-%d %H:%M:%f', started_at_wall / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%d %H:%M:%f', renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
+    strftime('%Y-%m-%d %H:%M:%f', ended_at_wall / 1000.0, 'unixepoch') AS ended_at,
+    strftime('%Y-%m-%d %H:%M:%f', expires_at_wall / 1000.0, 'unixepoch') AS expires_at,
     (SELECT CAST(b.comment AS TEXT) FROM label AS b -- by MAC address, else by client identifier
         WHERE (b.kind = 'hw-address' AND b.value = h.hw_address) OR (b.kind = 'client-id' AND b.value = h.client_key)
         ORDER BY b.kind DESC LIMIT 1) AS label
@@ -187,8 +188,8 @@ CREATE VIEW history_gaps AS
 SELECT
     reason,
     node,
-    strftime('%Y-%m-%dT%H:%M:%fZ', from_ms / 1000.0, 'unixepoch') AS started_at,
-    strftime('%Y-%m-%dT%H:%M:%fZ', until_ms / 1000.0, 'unixepoch') AS ended_at,
+    strftime('%Y-%m-%d %H:%M:%f', from_ms / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%d %H:%M:%f', until_ms / 1000.0, 'unixepoch') AS ended_at,
     from_ms AS started_at_ms,
     until_ms AS ended_at_ms
 FROM (
@@ -229,7 +230,7 @@ SELECT
     printf('%016x', r.id) AS id, -- stays the same while address and client do
     r.origin, -- file: from the settings; command: added by an operator
     r.version, -- log index of its last change
-    strftime('%Y-%m-%dT%H:%M:%fZ', r.put_at_wall / 1000.0, 'unixepoch') AS put_at,
+    strftime('%Y-%m-%d %H:%M:%f', r.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     CAST(r.author AS TEXT) AS author,
     r.hw_type,
     CAST(r.options AS TEXT) AS options, -- a JSON object: option-N to 0x and hex
@@ -276,7 +277,7 @@ SELECT
             || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':')))) AS value,
     CAST(b.comment AS TEXT) AS comment,
     CAST(b.author AS TEXT) AS author,
-    strftime('%Y-%m-%dT%H:%M:%fZ', b.put_at_wall / 1000.0, 'unixepoch') AS put_at,
+    strftime('%Y-%m-%d %H:%M:%f', b.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     b.version, -- log index of its last change
     b.put_at_wall AS put_at_ms,
     iif(b.class IS NULL, 'command', 'file') AS origin,
@@ -314,7 +315,7 @@ SELECT
         substr(l.hex, 31)), ':')) AS value,
     CAST(l.comment AS TEXT) AS label,
     CAST(l.author AS TEXT) AS author,
-    strftime('%Y-%m-%dT%H:%M:%fZ', l.put_at_wall / 1000.0, 'unixepoch') AS put_at,
+    strftime('%Y-%m-%d %H:%M:%f', l.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     l.version, -- log index of its last change
     l.put_at_wall AS put_at_ms
 FROM (
@@ -348,7 +349,7 @@ SELECT
     d.dns = 0 OR d.dns = 2 AS in_dns,
     iif(d.source = 1, 'lease', 'reservation') AS source,
     NULL AS target,
-    strftime('%Y-%m-%dT%H:%M:%fZ', d.since_wall / 1000.0, 'unixepoch') AS since,
+    strftime('%Y-%m-%d %H:%M:%f', d.since_wall / 1000.0, 'unixepoch') AS since,
     d.since_wall AS since_ms,
     CAST(iif(d.address6 IS NULL, d.n, NULL) AS INTEGER) AS address_n
 FROM (
@@ -455,7 +456,7 @@ CREATE VIEW settings AS
 SELECT
     v.version,
     v.applied_index,
-    strftime('%Y-%m-%dT%H:%M:%fZ', v.applied_at_wall / 1000.0, 'unixepoch') AS applied_at,
+    strftime('%Y-%m-%d %H:%M:%f', v.applied_at_wall / 1000.0, 'unixepoch') AS applied_at,
     CAST(v.source AS TEXT) AS source,
     v.applied_at_wall AS applied_at_ms,
     CAST(v.author AS TEXT) AS author, -- who applied it
@@ -469,7 +470,7 @@ FROM (SELECT *,
 CREATE VIEW events AS
 SELECT
     e.sequence,
-    strftime('%Y-%m-%dT%H:%M:%fZ', e.at_wall / 1000.0, 'unixepoch') AS at,
+    strftime('%Y-%m-%d %H:%M:%f', e.at_wall / 1000.0, 'unixepoch') AS at,
     e.kind,
     e.node,
     e.virtual_address AS address,
@@ -483,9 +484,9 @@ SELECT
         '0x' || lower(hex(e.circuit_id)), CAST(e.circuit_id AS TEXT)) AS circuit_id,
     iif(instr(e.remote_id, x'00') OR CAST(e.remote_id AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(e.remote_id)), CAST(e.remote_id AS TEXT)) AS remote_id,
-    strftime('%Y-%m-%dT%H:%M:%fZ', e.started_at_wall / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%d %H:%M:%f', e.started_at_wall / 1000.0, 'unixepoch') AS started_at,
     iif(e.client_key IS NULL, NULL,
-        coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', e.expires_at_wall / 1000.0, 'unixepoch'), 'never')) AS expires_at,
+        coalesce(strftime('%Y-%m-%d %H:%M:%f', e.expires_at_wall / 1000.0, 'unixepoch'), 'never')) AS expires_at,
     e.fields,
     e.at_wall AS at_ms,
     e.started_at_wall AS started_at_ms,
@@ -510,12 +511,12 @@ CREATE VIEW tokens AS
 SELECT
     CAST(t.name AS TEXT) AS name,
     CASE t.role WHEN 1 THEN 'read' WHEN 2 THEN 'operate' WHEN 4 THEN 'prefix' ELSE 'admin' END AS role,
-    strftime('%Y-%m-%dT%H:%M:%fZ', nullif(t.expires_at_ms, 0) / 1000.0, 'unixepoch') AS expires_at,
+    strftime('%Y-%m-%d %H:%M:%f', nullif(t.expires_at_ms, 0) / 1000.0, 'unixepoch') AS expires_at,
     t.expires_at_ms BETWEEN 1 AND max((julianday('now') - 2440587.5) * 86400000, -- or the furthest that the clocks were since
         (SELECT cluster_time_ms FROM meta) + (SELECT max(offset_ms) FROM (
             SELECT t.put_at_wall - t.put_at_ms AS offset_ms UNION ALL SELECT offset_ms FROM wall WHERE since_ms > t.put_at_ms))) AS expired,
     CAST(t.author AS TEXT) AS author,
-    strftime('%Y-%m-%dT%H:%M:%fZ', t.put_at_wall / 1000.0, 'unixepoch') AS put_at,
+    strftime('%Y-%m-%d %H:%M:%f', t.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     nullif(t.expires_at_ms, 0) AS expires_at_ms,
     t.put_at_wall AS put_at_ms
 FROM (SELECT name, role, expires_at_ms, author, put_at_ms,
@@ -547,7 +548,7 @@ SELECT
     node,
     applied_index,
     term,
-    strftime('%Y-%m-%dT%H:%M:%fZ', cluster_time_wall / 1000.0, 'unixepoch') AS cluster_time,
+    strftime('%Y-%m-%d %H:%M:%f', cluster_time_wall / 1000.0, 'unixepoch') AS cluster_time,
     lower(hex(digest)) AS digest,
     cluster_time_wall AS cluster_time_ms,
     (SELECT coalesce(max(level), 1) FROM feature_level) AS feature_level -- in force

@@ -174,9 +174,9 @@ SELECT
     printf('%s/%d', address, length) AS prefix,
     CASE state WHEN 1 THEN 'current' WHEN 2 THEN 'ending' ELSE 'ended' END AS state,
     nullif(printf('%s', source), '') AS source,
-    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', since_wall / 1000.0, 'unixepoch'), 'never') AS since,
-    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', preferred_until_wall / 1000.0, 'unixepoch'), 'never') AS preferred_until,
-    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', valid_until_wall / 1000.0, 'unixepoch'), 'never') AS valid_until,
+    coalesce(strftime('%Y-%m-%d %H:%M:%f', since_wall / 1000.0, 'unixepoch'), 'never') AS since,
+    coalesce(strftime('%Y-%m-%d %H:%M:%f', preferred_until_wall / 1000.0, 'unixepoch'), 'never') AS preferred_until,
+    coalesce(strftime('%Y-%m-%d %H:%M:%f', valid_until_wall / 1000.0, 'unixepoch'), 'never') AS valid_until,
     since_wall AS since_ms,
     preferred_until_wall AS preferred_until_ms,
     valid_until_wall AS valid_until_ms
@@ -199,7 +199,7 @@ WHERE likelihood(id BETWEEN -2 << 60 AND -1, 1.0);
 -- A row for each MAC address that has an active lease. Lists have a space between their items.
 CREATE VIEW machines AS
 SELECT hw_address, hostname, dns_name, addresses, addresses6, prefixes, duids, networks,
-    strftime('%Y-%m-%dT%H:%M:%fZ', renewed_at_ms / 1000.0, 'unixepoch') AS renewed_at, renewed_at_ms
+    strftime('%Y-%m-%d %H:%M:%f', renewed_at_ms / 1000.0, 'unixepoch') AS renewed_at, renewed_at_ms
 FROM (SELECT
     hw_address,
     CAST(max(hostname) AS TEXT) AS hostname,

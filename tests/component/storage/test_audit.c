@@ -307,9 +307,9 @@ TEST(a_recovery_dates_the_loss_of_quorum_and_itself_by_the_real_time)
     begin(LEVEL_HIGHEST);
     assert_int_equal(recluster_survivor(store, &survivor), 0);
     assert_string_equal(
-        query("SELECT at FROM events WHERE kind = 'quorum-lost'"), "2023-11-15T21:13:20.000Z");
+        query("SELECT at FROM events WHERE kind = 'quorum-lost'"), "2023-11-15 21:13:20.000");
     assert_string_equal(
-        query("SELECT at FROM events WHERE author = 'ops'"), "2023-11-15T22:13:20.000Z");
+        query("SELECT at FROM events WHERE author = 'ops'"), "2023-11-15 22:13:20.000");
     assert_int_equal(wall_passed_at_most(store_wall(store), (struct instant){ START }), 0);
     assert_survives();
 }

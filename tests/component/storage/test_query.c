@@ -170,8 +170,8 @@ TEST(leases_are_shown_as_people_write_them)
     assert_string_equal(
         rows_of("SELECT * FROM leases WHERE address = '10.1.0.11'"),
         "10.1.0.11,lan,10.1.0.0/24,bound,02:00:00:ab:00:01,1#,61,printer,"
-        "2023-11-14T22:13:24.123Z,2023-11-14T22:13:24.123Z,2023-11-14T22:14:24.123Z,"
-        "2023-11-14T22:14:54.123Z,1#,10.1.0.2,NULL,p7,0x00ff,MSFT 5.0,NULL,"
+        "2023-11-14 22:13:24.123,2023-11-14 22:13:24.123,2023-11-14 22:14:24.123,"
+        "2023-11-14 22:14:54.123,1#,10.1.0.2,NULL,p7,0x00ff,MSFT 5.0,NULL,"
         "1700000004123#,1700000004123#,1700000064123#,1700000094123#,167837707#,167837696#,NULL,"
         "0#,NULL");
     assert_true(
@@ -246,7 +246,7 @@ TEST(history_shows_ended_and_open_bindings)
         rows_of(
             "SELECT address, client_id, hw_address, circuit_id, started_at_ms, ended_at, reason "
             "FROM history ORDER BY started_at_ms"),
-        "10.1.0.10,61,02:00:00:ab:00:01,p7,1700000001123#,2023-11-14T22:13:24.123Z,moved;"
+        "10.1.0.10,61,02:00:00:ab:00:01,p7,1700000001123#,2023-11-14 22:13:24.123,moved;"
         "10.1.1.10,62,02:00:00:ab:00:01,p7,1700000002123#,NULL,NULL;"
         "10.2.0.10,ff00,02:00:00:ab:00:01,p7,1700000003123#,NULL,NULL;"
         "10.1.0.11,61,02:00:00:ab:00:01,p7,1700000004123#,NULL,NULL");
@@ -280,7 +280,7 @@ TEST(settings_networks_reservations_nodes_and_the_cluster_are_shown)
     three_leases();
     assert_string_equal(
         rows_of("SELECT * FROM settings"),
-        "1#,2#,2023-11-14T22:13:20.123Z,networks: [lan]\n,1700000000123#,NULL,NULL,1#,NULL,NULL");
+        "1#,2#,2023-11-14 22:13:20.123,networks: [lan]\n,1700000000123#,NULL,NULL,1#,NULL,NULL");
     assert_string_equal(
         rows_of("SELECT * FROM networks"),
         "lan,10.1.0.0/24 10.1.1.0/24,2#,3#;guest,10.2.0.0/24,1#,0#");
@@ -288,17 +288,17 @@ TEST(settings_networks_reservations_nodes_and_the_cluster_are_shown)
         rows_of("SELECT address, network, subnet, hw_address, client_id, duid, circuit_id, "
                 "remote_id, hostname, origin, version, put_at, hw_type FROM reservations "
                 "ORDER BY address"),
-        "NULL,lan,10.1.0.0/24,NULL,NULL,000301,p9,0x0072,NULL,file,2#,2023-11-14T22:13:20.123Z,0#;"
+        "NULL,lan,10.1.0.0/24,NULL,NULL,000301,p9,0x0072,NULL,file,2#,2023-11-14 22:13:20.123,0#;"
         "10.1.0.12,lan,10.1.0.0/24,02:00:00:00:00:07,NULL,NULL,NULL,NULL,seven,file,2#,"
-        "2023-11-14T22:13:20.123Z,1#;"
+        "2023-11-14 22:13:20.123,1#;"
         "10.1.0.99,lan,10.1.0.0/24,NULL,636c69656e742d38,NULL,NULL,NULL,NULL,file,2#,"
-        "2023-11-14T22:13:20.123Z,0#");
+        "2023-11-14 22:13:20.123,0#");
     assert_string_equal(
         rows_of("SELECT * FROM nodes"), "3#,10.0.0.3:6767,fedcba9876543210,0#,voter,1#");
     (void)snprintf(
         expected,
         sizeof expected,
-        "office,00000000000000c1,3#,7#,4#,2023-11-14T22:13:24.123Z,%s,1700000004123#,1#",
+        "office,00000000000000c1,3#,7#,4#,2023-11-14 22:13:24.123,%s,1700000004123#,1#",
         digest_format(store_digest(store), digest));
     assert_string_equal(rows_of("SELECT * FROM cluster"), expected);
 }

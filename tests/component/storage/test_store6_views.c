@@ -56,10 +56,10 @@ TEST(the_views_show_a_lease_with_all_that_was_said)
                  "hw_source, hostname, next_hop, relay, relay_address, interface_id, remote_id, "
                  "subscriber_id, expires_at FROM active_leases6 WHERE kind = 'prefix'"),
         "2001:db8:8000:100::|56|lan|2001:db8:8000::/48|bound|" DUID "|7|" MAC "|link|nas|fe80::1|"
-        "2001:db8:1::1|2001:db8:ffff::1|olt3/1|house|0x0102|2023-11-14T22:23:24.000Z");
+        "2001:db8:1::1|2001:db8:ffff::1|olt3/1|house|0x0102|2023-11-14 22:23:24.000");
     assert_string_equal(
         v6_query("SELECT prefix, next_hop, network, held_until FROM routes6"),
-        P "|fe80::1|lan|2023-11-14T22:33:24.000Z");
+        P "|fe80::1|lan|2023-11-14 22:33:24.000");
     assert_string_equal(
         v6_query("SELECT kind, first_address, last_address, prefix_length, size, used FROM pools6 "
                  "ORDER BY kind DESC LIMIT 1"),

@@ -75,7 +75,7 @@ TEST(a_name_comes_and_goes_with_its_lease)
     assert_string_equal(
         named_query(
             "SELECT name, zone, address, machine, network, in_dns, source, since FROM names"),
-        "anna|office.example|10.1.0.200|02:00:00:00:00:01|lan|1|lease|2023-11-14T22:13:20.000Z");
+        "anna|office.example|10.1.0.200|02:00:00:00:00:01|lan|1|lease|2023-11-14 22:13:20.000");
     assert_string_equal(named_get(1, LAN + 200, NULL), "anna");
     assert_string_equal(named_get(2, LAN + 11, NULL), "");
     assert_int_equal(store_names_serial(named.store), serial);

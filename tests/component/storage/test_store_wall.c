@@ -115,8 +115,8 @@ TEST(people_read_each_time_by_the_clocks_of_its_day)
     assert_int_equal(apply(30, bind(ADDRESS + 1, 600)), OUTCOME_DONE);
     assert_string_equal(
         ask("SELECT started_at, expires_at_ms FROM leases ORDER BY address_n"),
-        "2023-11-14T22:13:30.000Z|1700003630000;" /* the client has moved on */
-        "2023-11-14T23:13:50.000Z|1700004230000");
+        "2023-11-14 22:13:30.000|1700003630000;" /* the client has moved on */
+        "2023-11-14 23:13:50.000|1700004230000");
     assert_string_equal(ask("SELECT cluster_time_ms FROM cluster"), "1700003630000");
     assert_int_equal(apply(40, set_wall(WALL_UNSYNCED, HOUR_MS, 0)), OUTCOME_DONE); /* and back */
     assert_string_equal(ask("SELECT count(*) FROM active_leases"), "1");

@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/manage/ctl/output/sql_advice.h"
 #include "server/manage/ctl/output/sql_rows.h"
 #include "support/test.h"
 
@@ -75,39 +74,6 @@ TEST(a_body_that_breaks_off_is_never_whole_and_gives_no_valid_json)
     assert_null(json_loads(printed, 0, NULL));
 }
 
-TEST(a_time_column_is_not_compared_with_another_format)
-{
-    static const char *const wrong[][2] = {
-        { "expires_at",   "select * from leases where expires_at < datetime('now', '+3 hours')" },
-        { "l.expires_at", "where (DATETIME ('now')>=l.expires_at)"                              },
-        { "at",           "where at between '2026-03-02T00' and /* ' */ '2026-03-02 12:00'"     },
-        { "ended_at",     "where datetime('now') not between datetime(started_at) and ended_at" },
-        { "ended_at",     "and coalesce(ended_at, 'x') > current_timestamp"                     },
-        { "renewed_at",   "having max(\"renewed_at\") < (select datetime('now'))"               },
-        { "held_until",   "where not held_until > unixepoch()"                                  },
-        { "at_ms",        "where at_ms > datetime('now')"                                       },
-    };
-    static const char *const right[] = {
-        "where datetime(expires_at) < datetime('2026-03-02 15:00+03:00')",
-        "where datetime(coalesce(ended_at, 'now')) > '2026-03-02 15:00'",
-        "where expires_at < '2026-03-02T15:00' and datetime('now') > '2026' or at >= date('now')",
-        "where at_ms > unixepoch() * 1000 -- at > datetime('now')",
-        "where started_at < ended_at and x = 'at < datetime(1)'",
-        "select julianday('now') - julianday(at) > 1, at, datetime(at) from events",
-        ")) ((((((((((((((((((((((((((((((((((((((((((( '",
-    };
-    char advice[SQL_ADVICE_MAX];
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(wrong); i++) {
-        assert_true(sql_advice_on_times(wrong[i][1], advice));
-        advice[strcspn(advice, " ")] = '\0';
-        assert_string_equal(advice, wrong[i][0]);
-    }
-    for (unsigned i = 0; i < ARRAY_LENGTH(right); i++) {
-        assert_false(sql_advice_on_times(right[i], advice));
-    }
-}
-
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -115,7 +81,6 @@ int main(void)
         cmocka_unit_test(held_rows_are_aligned_and_later_ones_widen_their_column),
         cmocka_unit_test(no_rows_are_a_heading_or_an_empty_list),
         cmocka_unit_test(a_body_that_breaks_off_is_never_whole_and_gives_no_valid_json),
-        cmocka_unit_test(a_time_column_is_not_compared_with_another_format),
     };
 
     return cmocka_run_group_tests_name("sql_output", tests, NULL, NULL);

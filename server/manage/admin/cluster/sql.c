@@ -3,6 +3,7 @@
 #include "server/manage/admin/cluster/sql_export.h"
 #include "server/manage/admin/common/handler.h"
 #include "server/manage/admin/leases/lent_overlay.h"
+#include "server/manage/admin/sql/sql_times.h"
 #include "storage/db/present.h"
 
 /* POST /v1/sql: runs a read-only SQL statement of an operator. */
@@ -103,7 +104,14 @@ void api_sql(const struct http_request *request, struct http_answer *answer)
         return;
     }
     present_await(request->database); /* the statement runs in another process */
-    if (json_is_true(all) && json_is_true(json_object_get(body, "stream"))) {
+    if (sql_times_are_mixed(sql)) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "a time with a T would compare wrongly, because SQL writes times as "
+            "'2026-03-02 15:00:00'; write a space, or put datetime() around the text",
+            NULL);
+    } else if (json_is_true(all) && json_is_true(json_object_get(body, "stream"))) {
         answer_stream(request, answer, sql);
     } else {
         answer_whole(request, answer, sql, json_is_true(all) ? ROWS_OF_EXPORT_MAX : (uint32_t)n);

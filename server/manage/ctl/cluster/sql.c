@@ -5,7 +5,6 @@
 #include "server/config/values.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/common/command.h"
-#include "server/manage/ctl/output/sql_advice.h"
 #include "server/manage/ctl/output/sql_rows.h"
 #include "server/services/json/member.h"
 #include "server/services/json/rows.h"
@@ -84,7 +83,6 @@ int ctl_sql(const struct ctl_line *line)
     uint64_t limit = ROWS_MAX;
     const char *given = line->values[CTL_OPTION_LIMIT];
     const bool is_export = given == NULL && rows.width == 0;
-    char advice[SQL_ADVICE_MAX];
     struct node_response answer;
 
     if (!table_format_of(line, &rows.format)) {
@@ -112,9 +110,6 @@ int ctl_sql(const struct ctl_line *line)
     if (exit == CTL_DONE) {
         node_response_deinit(&answer);
         exit = conclude(&rows, limit, is_export);
-    }
-    if (exit == CTL_DONE && sql_advice_on_times(line->arguments[0], advice)) {
-        table_print_error("leasehold: warning: ", advice);
     }
     sql_rows_deinit(&rows);
     return exit;

@@ -1,0 +1,1 @@
+-- The views write times as SQLite does, so that they can be compared with datetime().
