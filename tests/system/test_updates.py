@@ -110,8 +110,8 @@ def test_names_of_others_stay_and_those_of_a_former_server_are_adopted(world):
     assert_in_dns(world, named(each(world, "nas"), "nas-2") + named(each(world, "carl"), "carl-2") + named(machines))
 
 
-def test_records_of_the_other_family_and_ptr_records_of_an_operator_stay(world):
-    """A name with an AAAA record is not adopted. Under a client's DHCID, only an address of a pool is stale."""
+def test_records_of_an_operator_stay_although_they_have_the_clients_address(world):
+    """A name without a DHCP server's mark is not adopted. Under a client's DHCID, only an address of a pool is stale."""
     machines, others = each(world, "first"), each(world, "hans")
     assert_in_dns(world, named(machines + others))
     world.relay.release(*machines)
@@ -119,7 +119,6 @@ def test_records_of_the_other_family_and_ptr_records_of_an_operator_stay(world):
     for m, other in zip(machines, others):
         site, name = m.site, f"files.{m.site.zone}"
         add_by_hand(world, site, name, "A", m.address)
-        add_by_hand(world, site, name, "AAAA", "2001:db8::1")
         add_by_hand(world, site, pointer_of(m.address), "PTR", name)
         add_by_hand(world, site, f"ida.{site.zone}", "A", f"{site.prefix}.0.9")
         site.update(f"add ida.{site.zone} 600 A {site.prefix}.63.255",

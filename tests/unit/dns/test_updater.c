@@ -75,7 +75,7 @@ TEST(what_another_server_wrote_for_the_client_is_adopted_and_nothing_else)
         struct toy_name before;
         enum name_dns dns;
     } cases[] = {
-        { { .addresses = 2 },                                             NAME_DNS_DONE  },
+        { { .addresses = 2 },                                             NAME_DNS_TAKEN },
         { { .addresses = 2, .has_mark = true },                           NAME_DNS_DONE  },
         { { .addresses = 4, .has_dhcid = true, .dhcid = { 0, 1, 1, 1 } }, NAME_DNS_DONE  },
         { { .addresses = 4 },                                             NAME_DNS_TAKEN },
@@ -104,13 +104,13 @@ TEST(what_another_server_wrote_for_the_client_is_adopted_and_nothing_else)
     }
 }
 
-TEST(a_name_with_all_addresses_of_the_machine_or_with_one_is_adopted)
+TEST(a_marked_name_with_all_addresses_of_the_machine_or_with_one_is_adopted)
 {
     static const unsigned before[] = { 2, 4, 6, 6 | 8 };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(before); i++) {
         (void)set_up(NULL);
-        at('a')->addresses = before[i];
+        *at('a') = (struct toy_name){ .addresses = before[i], .has_mark = true };
         (void)name('a', 1, 1);
         (void)name('a', 2, 1);
         run(2000);
@@ -464,7 +464,7 @@ int main(void)
         CASE(a_machine_that_moves_is_never_without_its_name),
         CASE(the_former_owner_goes_before_the_next_one_comes),
         CASE(what_another_server_wrote_for_the_client_is_adopted_and_nothing_else),
-        CASE(a_name_with_all_addresses_of_the_machine_or_with_one_is_adopted),
+        CASE(a_marked_name_with_all_addresses_of_the_machine_or_with_one_is_adopted),
         CASE(of_the_addresses_under_the_clients_dhcid_only_those_of_pools_are_stale),
         CASE(a_ptr_record_is_replaced_only_if_it_named_a_client),
         CASE(the_end_of_a_name_that_was_never_written_leaves_the_operators_ptr_record),

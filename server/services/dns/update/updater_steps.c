@@ -16,9 +16,10 @@
  * steps delete single records, and only those that a DHCP server has written.
  *
  * Records that Leasehold has not made are changed only if the zone already has one of these:
- * - the client's name, with no A or AAAA record other than the client's own addresses: Leasehold
- *   adopts these records and their PTR records, and deletes them when the lease ends. Other record
- *   types stay.
+ * - the client's name, with dhcpd's `interim` TXT record, and no A or AAAA record other than the
+ *   client's own addresses: Leasehold adopts these records and their PTR records, and deletes them
+ *   when the lease ends. Other record types stay. A name without a DHCP server's mark is an
+ *   operator's, even if it has the client's address (RFC 4703 5.3.3).
  * - another address under the client's DHCID: It is deleted as stale if it is in a pool. A pool
  *   that spans a whole IPv6 subnet does not count.
  * - another PTR record for the client's address: It is replaced if it points to another client in
@@ -366,7 +367,7 @@ static enum step_result after_query(
     }
     if (e->step == DO_FIND_TXT) {
         memcpy(e->interim_txt, a->interim_txt, sizeof e->interim_txt);
-        return go_to(e, DO_ADOPT);
+        return a->interim_txt[0] == '\0' ? STEP_IS_TAKEN : go_to(e, DO_ADOPT);
     }
     /* if another owner has this address there, the PTR is theirs too */
     if (e->step == DO_FIND_OWNER) {
