@@ -37,7 +37,8 @@ static const char settings[] =
     "    subnets: [{subnet: 192.168.3.0/24}]\n"
     "  - name: guests\n"
     "    names: no\n"
-    "    subnets: [{subnet: 192.168.4.0/24}]\n";
+    "    subnets: [{subnet: 192.168.4.0/24, options: {domain-name-servers: [192.168.4.53]}}]\n"
+    "    ipv6: {subnets: [{subnet: 'fd00:4::/64'}]}\n";
 
 enum { TTL_S = 60 };
 

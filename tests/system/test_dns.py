@@ -239,6 +239,25 @@ def test_a_node_without_a_majority_answers_also_after_its_restart(cluster, host)
     all_answer(cluster, host)
 
 
+def test_a_network_without_names_is_answered_only_for_its_resolver_and_the_node():
+    with offline_ca_lab(nodes=1) as lab:
+        node, host = lab.nodes[1], add_host(lab, "host", HOST)
+        lab.ip(host, "address", "add", f"{RESOLVER}/32", "dev", "lan0")
+        lab.start(f"""\
+names: {{zone: {ZONE}, records: {{printer: 192.168.77.9}}}}
+networks:
+  - {{name: lan, names: no, subnets: [{{subnet: 192.168.77.0/24, options: {{domain-name-servers: [{RESOLVER}]}}}}]}}
+  - {{name: office, subnets: [{{subnet: 10.1.0.0/24}}]}}
+""")
+        assert ask(node.namespace, node.address, PRINTER) == PRINTER_FOUND
+        with Asker(host, node.address, source=HOST) as guest, Asker(host, node.address, source=RESOLVER) as resolver:
+            guest.socket.send(question(PRINTER))
+            assert resolver.ask(PRINTER) == PRINTER_FOUND
+            assert wait_for(lambda: questions_counted(node)["STRANGER"] == 1)
+            with pytest.raises(BlockingIOError):
+                guest.socket.recv(512, socket.MSG_DONTWAIT)
+
+
 def test_the_sockets_follow_other_programs_the_links_the_settings_and_listen():
     with offline_ca_lab(nodes=1) as lab:
         node, host = lab.nodes[1], add_host(lab, "host", HOST)

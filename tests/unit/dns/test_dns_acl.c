@@ -73,6 +73,10 @@ TEST(own_networks_private_addresses_and_loopback_are_answered)
         { "172.31.255.255",  DNS_ACL_ALLOWED  },
         { "172.32.0.0",      DNS_ACL_DENIED   },
         { "192.168.200.1",   DNS_ACL_ALLOWED  },
+        { "192.168.4.100",   DNS_ACL_DENIED   }, /* a guest */
+        { "fd00:4::100",     DNS_ACL_DENIED   },
+        { "192.168.4.53",    DNS_ACL_RESOLVER },
+        { "192.168.2.100",   DNS_ACL_ALLOWED  },
         { "100.64.0.1",      DNS_ACL_DENIED   },
         { "0.0.0.0",         DNS_ACL_DENIED   },
         { "127.0.0.53",      DNS_ACL_RESOLVER },

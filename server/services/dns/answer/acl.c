@@ -27,9 +27,16 @@ struct bytes dns_address_ip4(const struct dns_address *a)
     return bytes_of(a->at + sizeof mapped, memcmp(a->at, mapped, sizeof mapped) == 0 ? 4 : 0);
 }
 
+/* Sorted once complete. IPv4 is mapped. */
+struct prefixes {
+    struct prefix6 *at; /* NULL: only count them */
+    unsigned n;
+};
+
 struct dns_acl {
-    unsigned n_subnets, n_resolvers;
-    struct prefix6 at[]; /* the subnets, then the resolvers; each sorted, IPv4 mapped */
+    struct prefixes named, unnamed; /* the subnets of networks with DNS names, and without */
+    struct prefixes resolvers;      /* the DNS servers that DHCP options hand to clients */
+    struct prefix6 at[];            /* the storage of all three */
 };
 
 /* Orders prefixes. Overlapping ones are equal, so that bsearch() finds a containing prefix. */
@@ -49,13 +56,23 @@ static struct prefix6 prefix_of(struct bytes address, unsigned length)
     return prefix6_of(a, length + 8 * (unsigned)(sizeof a.octets - address.n));
 }
 
-/* The DNS servers that DHCP options hand to clients. */
-struct resolvers {
-    struct prefix6 *at; /* NULL: only count them */
-    unsigned n;
-};
+static void add(struct prefixes *list, struct prefix6 p)
+{
+    if (list->at != NULL) {
+        list->at[list->n] = p;
+    }
+    list->n++;
+}
 
-static void add_resolvers(struct resolvers *list, struct option_list options, bool is_ipv6)
+static struct prefixes sorted(struct prefixes list)
+{
+    if (list.at != NULL) {
+        qsort(list.at, list.n, sizeof *list.at, compare);
+    }
+    return list;
+}
+
+static void add_resolvers(struct prefixes *list, struct option_list options, bool is_ipv6)
 {
     const unsigned code = is_ipv6 ? OPTION6_DNS_SERVERS : OPTION_DOMAIN_NAME_SERVERS;
     const unsigned size = is_ipv6 ? IP6_SIZE : 4;
@@ -63,17 +80,13 @@ static void add_resolvers(struct resolvers *list, struct option_list options, bo
     for (unsigned i = 0; i < options.n; i++) {
         struct reader r = reader_of(options.at[i].value);
 
-        for (; options.at[i].code == code && r.rest.n >= size; list->n++) {
-            const struct prefix6 address = prefix_of(reader_take(&r, size), 8 * size);
-
-            if (list->at != NULL) {
-                list->at[list->n] = address;
-            }
+        while (options.at[i].code == code && r.rest.n >= size) {
+            add(list, prefix_of(reader_take(&r, size), 8 * size));
         }
     }
 }
 
-static void add_network(struct resolvers *list, const struct network *n)
+static void add_network(struct prefixes *list, const struct network *n)
 {
     add_resolvers(list, n->options, false);
     add_resolvers(list, n->ipv6.options, true);
@@ -88,9 +101,9 @@ static void add_network(struct resolvers *list, const struct network *n)
     }
 }
 
-static unsigned list_resolvers(struct prefix6 *at, const struct settings *s)
+static struct prefixes list_resolvers(struct prefix6 *at, const struct settings *s)
 {
-    struct resolvers list = { at, 0 };
+    struct prefixes list = { at, 0 };
 
     add_resolvers(&list, s->options, false);
     add_resolvers(&list, s->options6, true);
@@ -101,31 +114,40 @@ static unsigned list_resolvers(struct prefix6 *at, const struct settings *s)
     for (unsigned i = 0; i < s->n_networks; i++) {
         add_network(&list, &s->networks[i]);
     }
-    return list.n;
+    return sorted(list);
+}
+
+static struct prefixes list_subnets(struct prefix6 *at, const struct settings *s, bool with_names)
+{
+    struct prefixes list = { at, 0 };
+
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network *n = &s->networks[i];
+
+        if ((settings_names(s, n) != NULL) != with_names) {
+            continue;
+        }
+        for (unsigned k = 0; k < names_n_subnets(n); k++) {
+            const struct ip_prefix p = names_subnet(n, k);
+
+            add(&list, prefix_of(ip_bytes(&p.network), p.length));
+        }
+    }
+    return sorted(list);
 }
 
 struct dns_acl *dns_acl_new(const struct settings *s)
 {
-    size_t n = list_resolvers(NULL, s);
-    struct dns_acl *m = NULL;
+    const size_t n = (size_t)list_subnets(NULL, s, true).n + list_subnets(NULL, s, false).n +
+                     list_resolvers(NULL, s).n;
+    struct dns_acl *m = calloc(1, sizeof *m + n * sizeof *m->at);
 
-    for (unsigned i = 0; i < s->n_networks; i++) {
-        n += names_n_subnets(&s->networks[i]);
-    }
-    m = calloc(1, sizeof *m + n * sizeof *m->at);
     if (m == NULL) {
         return NULL;
     }
-    for (unsigned i = 0; i < s->n_networks; i++) {
-        for (unsigned k = 0; k < names_n_subnets(&s->networks[i]); k++) {
-            const struct ip_prefix p = names_subnet(&s->networks[i], k);
-
-            m->at[m->n_subnets++] = prefix_of(ip_bytes(&p.network), p.length);
-        }
-    }
-    m->n_resolvers = list_resolvers(m->at + m->n_subnets, s);
-    qsort(m->at, m->n_subnets, sizeof *m->at, compare);
-    qsort(m->at + m->n_subnets, m->n_resolvers, sizeof *m->at, compare);
+    m->named = list_subnets(m->at, s, true);
+    m->unnamed = list_subnets(m->named.at + m->named.n, s, false);
+    m->resolvers = list_resolvers(m->unnamed.at + m->unnamed.n, s);
     return m;
 }
 
@@ -152,8 +174,15 @@ enum dns_acl_class dns_acl_check(const struct dns_acl *m, const struct dns_addre
     if (has(loopback, ARRAY_LENGTH(loopback), address)) {
         return DNS_ACL_RESOLVER;
     }
-    if (!has(private, ARRAY_LENGTH(private), address) && !has(m->at, m->n_subnets, address)) {
+
+    const bool is_unnamed = has(m->unnamed.at, m->unnamed.n, address);
+
+    if (!is_unnamed && !has(m->named.at, m->named.n, address) &&
+        !has(private, ARRAY_LENGTH(private), address)) {
         return DNS_ACL_DENIED;
     }
-    return has(m->at + m->n_subnets, m->n_resolvers, address) ? DNS_ACL_RESOLVER : DNS_ACL_ALLOWED;
+    if (has(m->resolvers.at, m->resolvers.n, address)) {
+        return DNS_ACL_RESOLVER;
+    }
+    return is_unnamed ? DNS_ACL_DENIED : DNS_ACL_ALLOWED;
 }

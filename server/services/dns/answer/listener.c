@@ -148,12 +148,25 @@ static void count_limited(struct listener *l, const struct dns_query *query)
     }
 }
 
+/* The node's own host may always ask, as `names check` does, whatever network it is in. */
+static enum dns_acl_class class_of(const struct plan *plan, const struct dns_address *requestor)
+{
+    const enum dns_acl_class kind = dns_acl_check(plan->acl, requestor);
+
+    for (unsigned i = 0; kind == DNS_ACL_DENIED && i < plan->wanted.n; i++) {
+        if (memcmp(&plan->wanted.at[i].address, requestor, sizeof *requestor) == 0) {
+            return DNS_ACL_ALLOWED;
+        }
+    }
+    return kind;
+}
+
 /* Applies the ACL and the rate limit, and passes @query to the loop. Returns false, and counts
  * the reason, if it is dropped. */
 static bool listener_admit(struct listener *l, struct dns_query *query)
 {
     const struct dns_address requestor = requestor_of(&query->from);
-    enum dns_acl_class kind = dns_acl_check(l->plan->acl, &requestor);
+    enum dns_acl_class kind = class_of(l->plan, &requestor);
 
     if (kind == DNS_ACL_DENIED) {
         count_query(l, DNS_QUERY_STRANGER);
@@ -579,7 +592,7 @@ static void streams_accept(struct listener *l, unsigned port)
     }
 
     const struct dns_address requestor = requestor_of(&from);
-    bool is_denied = dns_acl_check(l->plan->acl, &requestor) == DNS_ACL_DENIED;
+    bool is_denied = class_of(l->plan, &requestor) == DNS_ACL_DENIED;
     struct stream *s = is_denied ? NULL : find_slot(l, &requestor);
 
     if (s == NULL) {
