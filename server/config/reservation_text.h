@@ -14,9 +14,18 @@ enum reservation_text_outcome {
     RESERVATION_TEXT_INVALID = 1, /* see the problems */
 };
 
+/* An address or prefix that the reservation has unless its text says otherwise. */
+struct reservation_default {
+    const char *key; /* "address", "address6" or "prefixes"; NULL: none */
+    const char *value;
+};
+
+#define RESERVATION_NO_DEFAULT ((struct reservation_default){ .key = NULL })
+
 /* Parses @text into @arena. Returns 0, ERR_NOMEM or RESERVATION_TEXT_INVALID. */
 int reservation_text_parse(
     struct bytes text,
+    struct reservation_default fallback,
     struct arena *arena,
     struct config_problems *problems,
     struct single_reservation *ret_reservation);

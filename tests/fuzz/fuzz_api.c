@@ -77,7 +77,7 @@ static void try_reservation(struct bytes text)
     struct arena arena;
 
     arena_init(&arena);
-    (void)reservation_text_parse(text, &arena, &problems, &r);
+    (void)reservation_text_parse(text, RESERVATION_NO_DEFAULT, &arena, &problems, &r);
     arena_deinit(&arena);
 }
 

@@ -100,6 +100,20 @@ def test_a_change_names_the_running_lease_whose_address_it_takes(lab, cable):
     lab.nodes[1].ctl("reservation", "remove", "fd77::112")
 
 
+@pytest.mark.parametrize("key, value", [("address", "192.168.77.13"), ("address6", "fd77::113"), ("prefixes", "fd99::/56")])
+def test_a_put_keeps_what_its_path_names(lab, key, value):
+    node, path = lab.nodes[1], f"/v1/reservations/{value.replace('/', '_')}"
+    client = {"hw-address": "02:00:00:00:01:13", **({"network": "lan"} if key == "prefixes" else {})}
+    added = ask(lab, "POST", "/v1/reservations", {**client, key: value})["id"]
+    before = ask(lab, "GET", path, None)["reservation"]
+    ask(lab, "PUT", path, {**client, "comment": "upstairs"})
+    assert ask(lab, "GET", path, None)["reservation"] == {**before, "comment": "upstairs"}
+    if key == "address":
+        node.ctl("reservation", "set", value, "--address", "", "--subnet", "")
+        assert "address" not in ask(lab, "GET", f"/v1/reservations/{added}", None)["reservation"]
+    node.ctl("reservation", "remove", added)
+
+
 def test_what_is_reserved_or_held_is_refused_with_the_reason(lab, cable):
     holder = Client6(cable)
     [prefix] = holder.obtain(ia_pd(1)).prefixes

@@ -117,7 +117,8 @@ static void assert_read_as(const json_t *words, const struct single_reservation 
     char *text = json_dumps(words, 0); /* as a browser sends it: without escapes */
 
     assert_non_null(text);
-    if (reservation_json_parse(bytes_of_text(text), &arena, &problems, &got) != 0) {
+    if (reservation_json_parse(
+            bytes_of_text(text), RESERVATION_NO_DEFAULT, &arena, &problems, &got) != 0) {
         fail_msg("%s: %s", text, problems.list[0].text);
     }
     assert_int_equal(reservation_encode(&expected->value, &arena, &a), 0);

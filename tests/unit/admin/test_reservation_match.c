@@ -67,7 +67,12 @@ static void read_stored(
 {
     for (unsigned i = 0; i < N_STORED; i++) {
         assert_int_equal(
-            reservation_json_parse(bytes_of_text(stored_texts[i]), &arena, &problems, &stored[i]),
+            reservation_json_parse(
+                bytes_of_text(stored_texts[i]),
+                RESERVATION_NO_DEFAULT,
+                &arena,
+                &problems,
+                &stored[i]),
             0);
         if (!ip4_is_any(stored[i].value.address)) {
             stored[i].subnet =

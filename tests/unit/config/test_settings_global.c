@@ -115,11 +115,55 @@ TEST(on_its_own_it_is_global_only_if_nothing_tells_a_place)
     problems.n = 0;
     for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
         assert_int_equal(
-            reservation_text_parse(bytes_of_text(cases[i].text), &arena, &problems, &r), 0);
+            reservation_text_parse(
+                bytes_of_text(cases[i].text), RESERVATION_NO_DEFAULT, &arena, &problems, &r),
+            0);
         assert_int_equal(r.value.is_global, cases[i].is_global);
     }
     assert_int_equal(
-        reservation_text_parse(bytes_of_text("{" MAC ", address: 0.0.0.0}"), &arena, &problems, &r),
+        reservation_text_parse(
+            bytes_of_text("{" MAC ", address: 0.0.0.0}"),
+            RESERVATION_NO_DEFAULT,
+            &arena,
+            &problems,
+            &r),
+        RESERVATION_TEXT_INVALID);
+    arena_deinit(&arena);
+}
+
+TEST(a_text_without_an_address_takes_the_default_one)
+{
+    static const struct {
+        const char *text;
+        struct reservation_default fallback;
+        uint32_t address;
+        unsigned n_addresses6, n_prefixes;
+    } cases[] = {
+        { "{" MAC ", comment: hall}",       { "address", "10.0.0.5" },   0x0a000005, 0, 0 },
+        { "{" MAC ", address6: '::5'}",     { "address", "10.0.0.5" },   0x0a000005, 1, 0 },
+        { "{" MAC ", address: 10.0.0.6}",   { "address", "10.0.0.5" },   0x0a000006, 0, 0 },
+        { "{" MAC ", subnet: 10.0.0.0/24}", { "address", "10.0.0.5" },   0,          0, 0 },
+        { "{" MAC "}",                      { "address6", "fd00::5" },   0,          1, 0 },
+        { "{" MAC ", address: 'fd00::6'}",  { "address6", "fd00::5" },   0,          1, 0 },
+        { "{" MAC ", address: 10.0.0.6}",   { "address6", "fd00::5" },   0x0a000006, 1, 0 },
+        { "{" MAC "}",                      { "prefixes", "fd01::/56" }, 0,          0, 1 },
+    };
+    struct single_reservation r;
+    struct arena arena;
+
+    arena_init(&arena);
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        assert_int_equal(
+            reservation_text_parse(
+                bytes_of_text(cases[i].text), cases[i].fallback, &arena, &problems, &r),
+            0);
+        assert_false(r.value.is_global);
+        assert_int_equal(r.value.address.value, cases[i].address);
+        assert_int_equal(r.value.n_addresses6, cases[i].n_addresses6);
+        assert_int_equal(r.value.n_prefixes, cases[i].n_prefixes);
+    }
+    assert_int_equal(
+        reservation_text_parse(bytes_of_text("[]"), cases[0].fallback, &arena, &problems, &r),
         RESERVATION_TEXT_INVALID);
     arena_deinit(&arena);
 }
@@ -131,6 +175,7 @@ int main(void)
         cmocka_unit_test(each_error_names_its_line_and_cause),
         cmocka_unit_test(the_servers_that_it_names_are_given_to_no_client),
         cmocka_unit_test(on_its_own_it_is_global_only_if_nothing_tells_a_place),
+        cmocka_unit_test(a_text_without_an_address_takes_the_default_one),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -20,7 +20,8 @@ static const char *comment_of(const char *text)
 
     arena_init(&arena);
     problems.n = 0;
-    is_read = reservation_text_parse(bytes_of_text(text), &arena, &problems, &r) == 0;
+    is_read = reservation_text_parse(
+                  bytes_of_text(text), RESERVATION_NO_DEFAULT, &arena, &problems, &r) == 0;
     (void)snprintf(comment, sizeof comment, "%.*s", (int)r.value.comment.n, r.value.comment.at);
     arena_deinit(&arena);
     return is_read ? comment : NULL;

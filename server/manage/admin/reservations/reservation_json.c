@@ -252,6 +252,7 @@ static unsigned unfit_for_yaml(struct bytes text, size_t *ret_length)
 /* Parses @json with the YAML parser, after escaping the characters that YAML would not preserve. */
 static int parse_json(
     struct bytes json,
+    struct reservation_default fallback,
     struct arena *arena,
     struct config_problems *problems,
     struct single_reservation *ret_reservation)
@@ -275,7 +276,7 @@ static int parse_json(
         }
     }
 
-    int r = reservation_text_parse(bytes_of(text, n), arena, problems, ret_reservation);
+    int r = reservation_text_parse(bytes_of(text, n), fallback, arena, problems, ret_reservation);
 
     free(text);
     return r;
@@ -288,8 +289,11 @@ int reservation_from_json(
     struct single_reservation *ret_reservation)
 {
     char *text = json_dumps(fields, JSON_COMPACT | JSON_ENCODE_ANY);
-    int r = text == NULL ? ERR_NOMEM
-                         : parse_json(bytes_of_text(text), arena, problems, ret_reservation);
+    int r =
+        text == NULL
+            ? ERR_NOMEM
+            : parse_json(
+                  bytes_of_text(text), RESERVATION_NO_DEFAULT, arena, problems, ret_reservation);
 
     free(text);
     return r;
@@ -297,6 +301,7 @@ int reservation_from_json(
 
 int reservation_json_parse(
     struct bytes text,
+    struct reservation_default fallback,
     struct arena *arena,
     struct config_problems *problems,
     struct single_reservation *ret_reservation)
@@ -305,5 +310,6 @@ int reservation_json_parse(
     bool is_json = json != NULL;
 
     json_decref(json);
-    return (is_json ? parse_json : reservation_text_parse)(text, arena, problems, ret_reservation);
+    return (is_json ? parse_json : reservation_text_parse)(
+        text, fallback, arena, problems, ret_reservation);
 }

@@ -30,6 +30,7 @@ int reservation_from_json(
     struct single_reservation *ret_reservation);
 int reservation_json_parse(
     struct bytes text,
+    struct reservation_default fallback,
     struct arena *arena,
     struct config_problems *problems,
     struct single_reservation *ret_reservation);

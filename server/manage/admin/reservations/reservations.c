@@ -267,16 +267,36 @@ void api_get_reservation(const struct http_request *request, struct http_answer 
 
 /* --- changes --- */
 
-/* Parses the body into @ret. Returns false, with 422 in @answer, if it has errors. */
+/* Returns the address or prefix in @name, with its value in @text. An id has none. */
+static struct reservation_default default_of(
+    const struct reservation_name *name, char text[PREFIX6_TEXT_MAX])
+{
+    if (name->v6.length == IP6_BITS) {
+        return (struct reservation_default){ "address6", ip6_format(name->v6.address, text) };
+    }
+    if (name->v6.length != 0) {
+        return (struct reservation_default){ "prefixes", prefix6_format(name->v6, text) };
+    }
+    return ip4_is_any(name->address)
+               ? RESERVATION_NO_DEFAULT
+               : (struct reservation_default){ "address", ip4_format(name->address, text) };
+}
+
+/* Parses the body into @ret. It need not repeat the address in @name. Returns false, with 422 in
+ * @answer, if it has errors. */
 static bool read_body(
     const struct http_request *request,
     struct http_answer *answer,
+    const struct reservation_name *name,
     struct arena *arena,
     struct single_reservation *ret)
 {
+    char text[PREFIX6_TEXT_MAX];
     struct config_problems *problems = calloc(1, sizeof *problems);
     const int r =
-        problems == NULL ? ERR_NOMEM : reservation_json_parse(request->body, arena, problems, ret);
+        problems == NULL
+            ? ERR_NOMEM
+            : reservation_json_parse(request->body, default_of(name, text), arena, problems, ret);
 
     if (r == RESERVATION_TEXT_INVALID) {
         http_problem(
@@ -301,7 +321,7 @@ static void answer_change(
     struct change_set set = { .changes = &change, .n = 1, .is_single = true, .arena = &arena };
 
     arena_init(&arena);
-    if (removes || read_body(request, answer, &arena, &value)) {
+    if (removes || read_body(request, answer, &change.name, &arena, &value)) {
         change.value = removes ? NULL : &value;
         change_set_answer(answer, change_set_run_whole(request, answer, &set));
     }

@@ -10,6 +10,7 @@
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/output/member_name.h"
+#include "server/services/json/member.h"
 
 /* `leasehold reservation list`, `add` and `set`. */
 
@@ -455,6 +456,9 @@ int ctl_reservation_set(const struct ctl_line *line)
         sizeof etag,
         "\"%lld\"",
         (long long)json_integer_value(json_object_get(answer.body, "version")));
+
+    /* A path with the address would keep that address. */
+    (void)snprintf(name, sizeof name, "%s", member_text(answer.body, "id"));
 
     json_t *body = json_object_get(answer.body, "reservation");
     const bool had_place = has_place(body);
