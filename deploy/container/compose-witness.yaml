@@ -2,10 +2,12 @@
 services:
   leasehold:
     image: leasehold:0.10.0
-    ports: ["6767:6767", "8443:8443"] # for the servers, and for the dashboard
+    ports: # Docker opens them in the host's firewall too, so name the address
+      - "${LEASEHOLD_ADDRESS:?}:6767:6767" # for the servers
+      - "${LEASEHOLD_ADDRESS:?}:8443:8443" # for the dashboard
     environment: # as given to `up`, unless you write NAME=VALUE here
       - LEASEHOLD_JOIN
-      - LEASEHOLD_ADDRESS
+      - LEASEHOLD_ADDRESS=${LEASEHOLD_ADDRESS}
       - LEASEHOLD_FORGOT_PASSWORD
       - TZ
     restart: always # Debian 13's Podman starts no other at boot

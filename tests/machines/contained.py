@@ -121,8 +121,11 @@ class Host(Node):
         nat = ["ip", "netns", "exec", self.namespace, "iptables", "-t", "nat", "-A"]
         run(*nat, "POSTROUTING", "-s", PRIVATE, "-j", "MASQUERADE")
         for port in ports:
-            run(*nat, "PREROUTING", "-i", "lan0", "-p", "tcp", "--dport", str(port["published"]),
-                "-j", "DNAT", "--to", f"{PRIVATE}:{port['target']}")
+            # Version 1 of Compose gives a text.
+            address, published, target = (port.removesuffix("/tcp").split(":") if isinstance(port, str)
+                                          else (port["host_ip"], port["published"], port["target"]))
+            run(*nat, "PREROUTING", "-d", address, "-p", "tcp", "--dport", str(published),
+                "-j", "DNAT", "--to", f"{PRIVATE}:{target}")
 
     def run(self, output):
         """Ends with all processes of the container, and they with it."""

@@ -243,7 +243,7 @@ class WithLaterJobs(UnderAnEngine):
         machine.lab.start()
         first = machine.lab.nodes[1]
         token = json.loads(first.ctl("node", "invite", "--witness", "--json"))["token"]
-        machine.sh(self.block("compose-witness.yaml").replace("lhj1_...", token).replace("10.9.0.5", ADDRESS))
+        machine.sh(self.block("compose-witness.yaml").replace("lhj1_...", token).replace("10.10.0.5", ADDRESS))
         assert wait_for(lambda: re.search(f"{ADDRESS}.* witness +voting", first.ctl("node", "list")), SLOW_S / 3, 1), \
             machine.sh(self.compose("-f compose-witness.yaml logs"))
         assert browser(machine).ask("GET", "/v1/sign-in")[0] == 200

@@ -164,7 +164,7 @@ def test_a_new_container_takes_over_the_node_of_the_old_one(hosts):
 def test_a_witness_runs_without_capabilities(hosts):
     """Tokens in the environment, and a witness in another subnet that is reached only by its published ports."""
     first, second, witness = hosts.nodes.values()
-    witness.address = "10.9.0.5"
+    witness.address = "10.10.0.5"
     hosts.ip(witness.namespace, "address", "flush", "dev", "lan0")
     hosts.ip(witness.namespace, "address", "add", witness.address, "dev", "lan0")
     hosts.ip(witness.namespace, "route", "add", f"{LAN}.0/24", "dev", "lan0")
