@@ -48,7 +48,8 @@ export async function addNetwork(schema, query = {}) {
   const followRouter = () => suggest(Object.fromEntries(shared.map((o) => [o.name, o.suggest(input("router").value.trim())])));
   const follow = () => {
     const { first, last, size } = toSubnet(input("subnet").value.trim()), own = spare.map((a) => a.address);
-    if (size > 2) suggest({ range: `${toText(first + Math.max(2, Math.min(50, size >> 2)))}-${toText(last - 1)}`,
+    const top = Math.max(1, Math.min(16, size >> 3)); // routers and their virtual IPs are often at the end
+    if (size > 2) suggest({ range: `${toText(first + Math.max(2, Math.min(50, size >> 2)))}-${toText(last - top)}`,
       router: query.relay ?? (own.includes(toText(first + 1)) ? "" : toText(first + 1)) });
     followRouter();
   };
