@@ -146,7 +146,7 @@ static void finish_hook(struct walk *w, yaml_node_t *node, void *record)
     }
 }
 
-static const struct node_hook hook_defaults = { .timeout_ms = HOOK_TIMEOUT_MS };
+static const struct node_hook hook_defaults = { .takes_ipv6 = true, .timeout_ms = HOOK_TIMEOUT_MS };
 
 const struct schema node_hook_schema = {
     .what = "the hook section",

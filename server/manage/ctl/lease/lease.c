@@ -79,17 +79,6 @@ static void finish(const struct listing *l)
     }
 }
 
-/* Points to -6 if there are no IPv4 leases, because an empty list suggests that nobody is
- * served. */
-static void print_v6_hint(const struct ctl_line *line, const struct listing *l)
-{
-    struct duid duid;
-
-    if (l->n == 0 && !l->is_v6 && l->format == TABLE_HUMAN && ctl_get_server_duid(line, &duid)) {
-        (void)ctl_fail(0, "note: -6 lists the IPv6 leases");
-    }
-}
-
 static int list(const struct ctl_line *line, struct listing l)
 {
     uint64_t limit_of_rows = UINT64_MAX;
@@ -109,7 +98,6 @@ static int list(const struct ctl_line *line, struct listing l)
 
     if (exit == CTL_DONE) {
         finish(&l);
-        print_v6_hint(line, &l);
     }
     l.table = table_free(l.table);
     return exit;

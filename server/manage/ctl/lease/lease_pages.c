@@ -16,13 +16,29 @@ static bool is_of_prefixes(const struct ctl_line *line)
     return line->command->run == ctl_prefix_list;
 }
 
+/* Returns the parameter for the families that the command wants, unless --where names them. An
+ * export has one family, because the files of other servers do. */
+static const char *family_of(const struct ctl_line *line)
+{
+    static const char key[] = "family=";
+
+    if (line->values[CTL_OPTION_FAMILY6] != NULL) {
+        return "family=6";
+    }
+    for (unsigned i = 0; i < line->n_where; i++) {
+        if (strncmp(line->where[i], key, strlen(key)) == 0) {
+            return "";
+        }
+    }
+    return line->command->run == ctl_lease_list ? "family=all" : "";
+}
+
 /* Writes the query of the next page. Returns false if a filter is invalid or too long. */
 static bool page_query(const struct ctl_line *line, uint64_t rest, const char *after, char *query)
 {
     char page[24];
 
-    (void)snprintf(
-        query, QUERY_SIZE, "%s", line->values[CTL_OPTION_FAMILY6] != NULL ? "family=6" : "");
+    (void)snprintf(query, QUERY_SIZE, "%s", family_of(line));
     (void)snprintf(page, sizeof page, "%llu", (unsigned long long)(rest < PAGE ? rest : PAGE));
     for (unsigned i = 0; i < line->n_where; i++) {
         const char *text = line->where[i];
