@@ -49,7 +49,7 @@ def begin_anew(lab, settings):
     apply_settings(lab, settings)
     assert equal_rows(lab)
     for (address,) in node.sql("select address from leases where state = 'bound'"):
-        call(node, "POST", f"/v1/leases/{address}:release")
+        call(node, "POST", f"/v1/leases/{address}:release", {"force": True})
 
 
 def import_file(tmp_path, kind, config):

@@ -79,7 +79,7 @@ class Change:
             "address": address, "hw_address": f"02:00:00:02:00:{self.turn % 2:02x}", "state": "bound",
             "started_at_ms": now, "expires_at_ms": now + 3600000}]))
         self.toggle(is_one(f"select count(*) from leases where address = '{address}' and state = 'bound'"),
-                    ["lease", "import", "json", path], ["lease", "release", address])
+                    ["lease", "import", "json", path], ["lease", "release", address, "--force"])
 
     def drain(self):
         number = str(self.turn % 3 + 1)

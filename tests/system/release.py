@@ -34,7 +34,7 @@ PHONE = ((60, b"yealink T46"), (12, "Телефон".encode()), (77, b"\4desk"))
 COMMANDS = """\
 lease revoke {0}
 lease revoke {1} --force
-lease release {2}
+lease release {2} --force
 lease make-static {3}
 lease label {3} 'Copy room'
 lease import json {folder}/leases.json

@@ -154,7 +154,7 @@ class Campaign:
             host.restart(mac, network, how == "remembers")
         if has_moved and left and left not in self.table:  # no server can know that the lease has no user
             host.drop()
-            self.node().ctl("lease", "release", left)
+            self.node().ctl("lease", "release", left, "--force")
         self.asked_at[host] = self.wire.now()
 
     def waiting(self):

@@ -31,7 +31,7 @@ CHANGES = [
     ("names sync", "names-synced", "had all names compared with the DNS servers."),
     ("lease revoke {held}", "lease-revoked", "revoked the lease of {held} for desk."),
     ("lease import json {folder}/leases.json", "leases-imported", "imported 3 leases from leases.json."),
-    ("lease release {imported}", "lease-released", "released the lease of {imported} for 02:00:00:00:01:01."),
+    ("lease release {imported} --force", "lease-released", "released the lease of {imported} for 02:00:00:00:01:01."),
     ("node drain 3", "node-drained", "paused node 3."),
     ("node resume 3", "node-resumed", "resumed node 3."),
     ("node add 4 10.77.0.4:6767 --standby", "node-added", "added node 4 at 10.77.0.4:6767 as a stand-by."),

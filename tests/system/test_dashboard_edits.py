@@ -173,7 +173,7 @@ def test_undo_keeps_both_mac_addresses_of_a_reservation(lab, page, origin):
         page.sees("Undone.")
         assert stored(lab) == before
     address = obtain4(lab, DESK, "laptop")
-    lab.node.ctl("lease", "release", address)
+    lab.node.ctl("lease", "release", address, "--force")
     assert (address == "192.168.77.20") == (origin == "file")
 
 

@@ -115,7 +115,7 @@ def test_an_empty_cluster_gets_its_first_network_by_one_form(lab, browser):
     browser.type("Name", "lan")
     browser.keys(Keys.ENTER)
     browser.press("Review and apply")
-    browser.sees("205 addresses more")
+    browser.sees("190 addresses more")
     browser.type("Why?", MARKUP)
     browser.keys(Keys.ENTER)
     browser.sees("Version 1 is active", MARKUP, "(token admin)")
@@ -125,7 +125,7 @@ networks:
     subnets:
       - subnet: 192.168.77.0/24
         pools:
-          - {range: 192.168.77.50-192.168.77.254}
+          - {range: 192.168.77.50-192.168.77.239}
         options: {routers: [192.168.77.254]}
 """
 
@@ -135,7 +135,7 @@ def test_a_form_takes_a_subnet_with_its_netmask(lab, browser):
     browser.type("Name", "pasted")
     browser.type("Subnet", "10.66.0.0 255.255.255.0")
     browser.press("Add to the draft")
-    browser.until(lambda: "10.66.0.50-10.66.0.254" in draft(browser))
+    browser.until(lambda: "10.66.0.50-10.66.0.239" in draft(browser))
     browser.press("Review and apply")
     browser.sees("Why?")
     browser.keys(Keys.ENTER)
@@ -332,7 +332,7 @@ def paste_and_apply(lab, browser, text):
 
 def test_undo_asks_only_if_it_affects_a_machine(lab, browser):
     for address, in lab.nodes[1].sql("select address from active_leases"):
-        lab.nodes[1].ctl("lease", "release", address)
+        lab.nodes[1].ctl("lease", "release", address, "--force")
     begin(lab, browser, small := OFFICE.replace("77.100-192.168.77.102", "77.120-192.168.77.120"))
     paste_and_apply(lab, browser, small.replace("-192.168.77.120", "-192.168.77.121"))
     browser.click("Undo")
@@ -350,7 +350,7 @@ def test_undo_asks_only_if_it_affects_a_machine(lab, browser):
     browser.looks_right("settings-undo")
     browser.press("Apply")
     browser.until(lambda: in_force(lab)["source"] == small)
-    lab.nodes[1].ctl("lease", "release", "192.168.77.121")
+    lab.nodes[1].ctl("lease", "release", "192.168.77.121", "--force")
 
 
 def test_home_brings_back_what_an_outdated_file_has_undone_and_keeps_what_it_added(lab, browser):

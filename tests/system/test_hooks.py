@@ -148,7 +148,7 @@ def test_a_program_is_told_each_event_and_one_that_fails_is_told_again(tmp_path)
         node = lab.nodes[1]
         assert wait_for(lambda: "event=hook-failed" in node.log_text())
         (tmp_path / "broken").unlink()
-        node.ctl("lease", "release", client.address)
+        node.ctl("lease", "release", client.address, "--force")
         hardware = node.sql("select hw_address from leases")[0][0]
         told = wait_for(lambda: (tmp_path / "told").exists() and
                         len(lines := (tmp_path / "told").read_text().splitlines()) == 2 and lines)
@@ -248,7 +248,7 @@ def make_every_kind_of_event(lab, node):
     assert client.receive(PATIENCE_S, (OFFER,)).yiaddr != "192.168.77.150"  # conflict
     client.obtain()
     client.rebind()
-    node.ctl("lease", "release", client.address)
+    node.ctl("lease", "release", client.address, "--force")
     client.obtain()
     node.ctl("lease", "revoke", client.address, "--force")
     declined = client.obtain().yiaddr
@@ -308,7 +308,7 @@ def test_a_hook_knows_how_many_events_were_forgotten_before_it_works_again(tmp_p
         for i in range(300):  # the hook keeps up to 200 that it has read
             client.rebind()
             if i == 40:
-                node.ctl("lease", "release", client.address)
+                node.ctl("lease", "release", client.address, "--force")
                 client.obtain()
         forgotten = "select count(*) - count(author) <= 20 and max(sequence) - count(*) > 250 from events"
         assert wait_for(lambda: node.sql(forgotten)[0][0])

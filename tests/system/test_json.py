@@ -46,7 +46,7 @@ COMMANDS = [
     ("lease label {held} Copier", {"index"}),
     ("lease block {held}", {"index"}),
     ("lease revoke {held}", {"free_at"}),
-    ("lease release {held}", {"index"}),
+    ("lease release {held} --force", {"index"}),
     ("lease import json {leases}", {"imported"}),
     ("block add --hw-prefix 02:01", {"index"}),
     ("block list", {"kind", "value"}),

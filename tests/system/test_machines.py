@@ -167,7 +167,7 @@ def test_a_story_tells_leases_that_are_over_and_renewals_as_one(lab, given):
         return lab.nodes[1].sql(f"select count(*) from events where kind = 'renewed' and hw_address = '{card}'")[0][0] >= 2
     assert wait_for(renewals)
     first = ask(lab, f"machines/{card}")["first_seen_at"]
-    ask(lab, f"leases/{address}:release", method="POST")
+    ask(lab, f"leases/{address}:release", method="POST", body={"force": True})
     assert made.obtain().yiaddr == address
     made.close()
     told = ask(lab, f"machines/{card}/story")
@@ -176,7 +176,7 @@ def test_a_story_tells_leases_that_are_over_and_renewals_as_one(lab, given):
     assert story[2]["count"] >= 2 and {entry["address"] for entry in story} == {address}
     assert told["machine"]["first_seen_at"] == first == story[3]["at"] < told["machine"]["leases"][0]["started_at"]
     assert re.fullmatch(r"\.{189,191}h+[l.]?", told["hours"])
-    ask(lab, f"leases/{address}:release", method="POST")
+    ask(lab, f"leases/{address}:release", method="POST", body={"force": True})
     gone = ask(lab, f"machines/{address}")
     assert (gone["id"], gone["address"], gone["online"]) == (card, None, False)
 
@@ -425,14 +425,17 @@ def test_home_calls_a_client_without_an_address_by_its_given_name(lab, browser, 
 
 
 def test_what_cannot_be_undone_asks_first(lab, browser, given, operating):
-    for n, words, state in ((1, "Free the address", "released"), (10, "Stop renewing", "revoked")):
+    for n, words, state in ((1, "Free the address", "revoked"), (1, "Free the address", "released"),
+                            (10, "Stop renewing", "revoked")):
         address = given[DESK.format(n)]
         browser.go(f"machine/{address}")
         browser.click("Leases and more")
         browser.click(words)
         browser.sees("This cannot be undone.")
+        if state == "released":
+            browser.click("The client is gone, so free the address at once")
         browser.click(words)
-        browser.sees(f"{address} is free", f"{address}, {state}")
+        browser.sees(f"{address} is free" + ("." if state == "released" else " from"), f"{address}, {state}")
     assert not browser.complaints()
 
 
@@ -474,7 +477,7 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
     browser.sees("Version 2")
     address = obtain(lab, waiting["id"], "guest")
     assert not ask(lab, f"machines/{waiting['id']}")["waiting"]
-    ask(lab, f"leases/{address}:release", method="POST")
+    ask(lab, f"leases/{address}:release", method="POST", body={"force": True})
     ask(lab, "reservations", method="POST", body={"address": address, "hw-address": DESK.format(4)})
     assert wait_for(lambda: obtain(lab, DESK.format(4), "next") == address)
     assert wait_for(lambda: waiting["id"] not in ids(ask(lab, "waiting")))  # although no lease tells any more that it was served

@@ -41,7 +41,7 @@ def lab():
         with open(os.open(made.hook, os.O_WRONLY | os.O_CREAT, 0o755), "w") as f:
             f.write(HOOK)
         offer(made.node)
-        made.start(SETTINGS, extra=f"hook: {{program: {made.hook}, ipv6: yes}}\n")
+        made.start(SETTINGS, extra=f"hook: {{program: {made.hook}}}\n")
         desk, card = made.add_client("desk", "02:00:00:00:ee:01"), bytes.fromhex(NAS.replace(":", ""))
         four = RawClient(made, desk, mac=card)
         four.extra = [(12, b"nas")]
@@ -136,7 +136,9 @@ def test_who_shows_a_machine_with_all_it_has(lab):
 
 
 def test_the_command_line_lists_and_shows_leases_and_prints_no_octet_of_a_relay(lab):
-    assert ":db8" not in lab.node.ctl("lease", "list")
+    text = lab.node.ctl("lease", "list")
+    assert all(one in text for one in [lab.nas.address4, *all_of(lab.nas)]), text
+    assert ":db8" not in lab.node.ctl("lease", "list", "--where", "family=4")
     text = lab.node.ctl("lease", "list", "-6")
     assert all(one in text for one in [*all_of(lab.nas), *all_of(lab.router), lab.router.duid.hex()]), text
     assert leased(json.loads(lab.node.ctl("prefix", "list", "--json"))) == [lab.nas.prefix, lab.router.prefix]
@@ -168,9 +170,7 @@ def complaint(lab, *words):
     return subprocess.run([LEASEHOLD, *words, "--socket", lab.node.socket], capture_output=True, text=True)
 
 
-def test_a_list_or_file_of_ipv4_tells_where_the_other_leases_are(lab):
-    assert "-6 lists" in complaint(lab, "lease", "list", "--where", "network=far").stderr
-    assert complaint(lab, "lease", "list").stderr == ""
+def test_a_file_of_ipv4_tells_where_the_other_leases_are(lab):
     done = complaint(lab, "lease", "export", "--format", "kea", "--where", "family=all")
     assert done.returncode == 1 and "add --ipv6" in done.stderr and ":db8" not in done.stdout
 
@@ -215,7 +215,8 @@ def test_an_operator_ends_a_quarantine_and_a_lease_and_the_story_tells_it(lab):
     lab.node.ctl("lease", "label", prefix, "Guest")
     assert "is free at" in lab.node.ctl("lease", "revoke", prefix)
     assert ask(lab, f"leases/{prefix.replace('/', '_')}")["state"] == "revoked"
-    lab.node.ctl("lease", "release", prefix)
+    assert ask(lab, f"leases/{prefix.replace('/', '_')}:release", 200, "POST")["revoked"]
+    lab.node.ctl("lease", "release", prefix, "--force")
     assert prefix not in leased(ask(lab, "prefixes")["prefixes"])
     story = ask(lab, f"machines/{client.hw_address}/story")
     assert story["machine"]["name"] == "Guest" and story["machine"]["prefixes"] == []
@@ -265,6 +266,7 @@ def test_the_dashboard_shows_both_families_and_a_network_without_ipv4(lab, brows
         browser.sees(words)
     browser.press("Leases and more")
     browser.press("Free the address", beside=lab.router.prefix)
+    browser.click("The client is gone, so free the address at once")
     browser.click("Free the address")
     browser.sees(f"{lab.router.prefix} is free.")
     assert not browser.complaints()
@@ -301,17 +303,17 @@ def test_nodes_without_ipv4_are_ready_and_status_names_a_relay_that_knows_one_of
         no_crash(made)
 
 
-def test_a_hook_gets_no_lease_of_ipv6_unless_it_asks(lab):
+def test_a_hook_can_do_without_the_leases_of_ipv6(lab):
     path = os.path.join(lab.node.folder, "node.yaml")
     with open(path) as f:
         text = f.read()
     lab.node.stop()
     with open(path, "w") as f:
-        f.write(text.replace(", ipv6: yes", ""))
+        f.write(text.replace("hook: {", "hook: {ipv6: no, "))
     lab.node.start()
     assert wait_for(lab.node.is_ready)
     client = Client6(lab.cable)
     assert client.obtain(ia_na(1)).addresses
-    lab.node.ctl("lease", "release", lab.nas.address4)
+    lab.node.ctl("lease", "release", lab.nas.address4, "--force")
     assert wait_for(lambda: f"released 4 {lab.nas.address4}" in told(lab)), told(lab)
     assert client.duid.hex() not in told(lab)

@@ -141,6 +141,7 @@ REQUESTS = [
     ("POST", "/v1/leases/192.168.77.161:revoke", None, {}, 404),
     ("POST", "/v1/leases/x:revoke", None, {}, 400),
     ("POST", "/v1/leases/192.168.77.160:release", None, {}, 200),
+    ("POST", "/v1/leases/192.168.77.160:release", {"force": True}, {}, 200),
     ("POST", "/v1/leases/192.168.77.160:release", None, {}, 404),
     ("POST", "/v1/leases/x:release", None, {}, 400),
     ("POST", "/v1/sql", {"sql": "select address, 1, null from leases"}, {}, 200),

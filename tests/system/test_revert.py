@@ -122,7 +122,7 @@ def test_a_reservation_whose_address_is_in_use_waits_and_todays_stays(lab, node,
     code, shown, _ = ctl(node, "snapshot", "revert", file, "--yes")
     assert code == 1 and f"the client {mac(22)} has this address now" in shown
     assert node.sql("select address, hw_address from reservations") == [(f"{LAN}.22", mac(21))]
-    node.ctl("lease", "release", f"{LAN}.21")
+    node.ctl("lease", "release", f"{LAN}.21", "--force")
     assert wait_for(lambda: ctl(node, "snapshot", "revert", file, "--yes")[0] == 0, interval=1)
     assert node.sql("select address from reservations") == [(f"{LAN}.21",)]
 

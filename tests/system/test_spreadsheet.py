@@ -275,7 +275,7 @@ def test_clients_get_the_new_values(lab, before):
     mac = "02:00:00:00:70:37"
     assert take(lab, f"ip,mac\n{LAN}.38,{mac}\n{LAN}.37,02:00:00:00:70:38\n".encode(), "--update", "--edit-settings")[0] == 0
     assert obtain4(lab, mac, "till") == f"{LAN}.38"
-    do(lab.node, "lease", "release", f"{LAN}.38")
+    do(lab.node, "lease", "release", f"{LAN}.38", "--force")
 
 
 def test_the_registered_hosts_of_a_campus_go_in_at_once():

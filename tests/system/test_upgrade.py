@@ -86,7 +86,7 @@ def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     assert f"at feature level {HIGHEST}" in third.ctl("upgrade", "finish")
     assert "already" in first.ctl("upgrade", "finish")
     assert all(node.status()["feature_level"] == HIGHEST for node in lab.nodes.values())
-    assert "released" in second.ctl("lease", "release", address)
+    assert "released" in second.ctl("lease", "release", address, "--force")
     second.ctl("settings", "apply", newer_settings(lab))
     check(loads, lab, "upgraded")
     assert first.sql("select fields from events where kind = 'level-raised'")[0][0].startswith(f"level={HIGHEST} ")

@@ -115,7 +115,7 @@ def test_events_are_followed_line_by_line_and_none_comes_twice(cluster):
         assert client.obtain(10)
         told.append(json.loads(following.stdout.readline()))
         assert (told[-1]["kind"], told[-1]["address"]) == ("bound", client.address)
-        assert ctl(cluster.nodes[3], "lease", "release", client.address).returncode == 0
+        assert ctl(cluster.nodes[3], "lease", "release", client.address, "--force").returncode == 0
         told.append(json.loads(following.stdout.readline()))
         assert (told[-1]["kind"], told[-1]["address"]) == ("released", client.address)
         clients.append(client)

@@ -24,7 +24,7 @@ const char *const ctl_examples[] = {
     "lease list -6 --where kind=address",
     "lease show 192.168.1.10",
     "lease show 2001:db8:8000::/56",
-    "lease release 192.168.1.10",
+    "lease release 192.168.1.10 --force",
     "lease revoke 192.168.1.10",
     "lease make-static 192.168.1.10 --comment 'printer, second floor'",
     "lease import kea /var/lib/kea/kea-leases4.csv --dry-run",

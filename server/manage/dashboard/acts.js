@@ -151,23 +151,31 @@ function giveHostName(m, cards) {
 
 /* --- what cannot be undone --- */
 
-const freed = (address, done, when = "") => ({ told: done.note ? `${address}: ${done.note}.` : `${address} is free${when}.` });
+const freed = (address, done) => ({ told: done.note ? `${address}: ${done.note}.` : `${address} is free.` });
 
-const release = (address, verb, words) => button(verb, () => propose({ title: `Free ${address}`, verb, isGrave: true, says: [words, "This cannot be undone."],
-  act: async () => freed(address, await end(address, "release")) }));
+const freedLater = (address, done) => ({ told: done.free_at === "never" ? `${address} stays with its client, whose lease has no end.`
+  : `${address} is free from ${exact(done.free_at)} on.` });
+
+const release = (address, verb, words, fields = () => []) => button(verb, () => propose({ title: `Free ${address}`, verb, isGrave: true,
+  says: [words, "This cannot be undone."], fields: fields(),
+  async act({ force }) {
+    const done = await end(address, "release", { force });
+    return (done.revoked ? freedLater : freed)(address, done);
+  } }));
 
 export function leaseActs(lease, m) {
   const verb = "Stop renewing", address = leasedOf(lease), { state } = lease;
   return mayChange("operate") && [
     state === "declined" && release(address, "End the quarantine", "Another host used this address. Do this when it no longer does."),
-    /bound|revoked/.test(state) && release(address, "Free the address", "Do this when the client is gone. If it is not, two clients may use one address."),
+    /bound|revoked/.test(state) && release(address, "Free the address", "The client may use the address until its lease ends, so it is free only then.",
+      () => [field("The client is gone, so free the address at once", { name: "force", type: "checkbox" })]),
     m && dynamicLeases(m).length > 1 && dynamicLeases(m).includes(lease) && button("Reserve only this", () => act(mindingFile(() => makeStatic(m.id, address)))),
     state === "bound" && button(verb, () => propose({ title: `${verb} ${address}`, verb, isGrave: true,
       says: ["The client may use the address until its lease ends, and then needs another one.", "This cannot be undone."],
       fields: [field("Free it at once, although the client may still use it", { name: "force", type: "checkbox" })],
       async act({ force }) {
         const done = await end(address, "revoke", { force });
-        return freed(address, done, force ? "" : ` from ${exact(done.free_at)} on`);
+        return (force || done.note ? freed : freedLater)(address, done);
       } }))];
 }
 

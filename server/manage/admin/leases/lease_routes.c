@@ -9,15 +9,30 @@
 struct end_input {
     struct lease_address address;
     enum revocation how;
+    bool spares_running; /* a lease that still runs is only revoked */
 };
+
+static bool is_running(const struct lease_period *t, struct instant now)
+{
+    return (t->state == LEASE_BOUND || t->state == LEASE_REVOKED) &&
+           instant_before(now, t->expires_at);
+}
 
 /* Returns how to end @t. Below FEATURE_UNLEASED_CLOSED, only a plain revocation closes a hold. */
 static enum revocation revocation_of(
     struct call *call, const struct admin_sources *sources, const struct lease_period *t)
 {
     const struct end_input *input = call->input;
+    const struct instant now = replica_cluster_time(sources->replica);
 
-    if (!hold_is_unleased(t, replica_cluster_time(sources->replica))) {
+    if (input->spares_running && is_running(t, now)) {
+        call->note = "the lease still runs, so its client may use the address; if the client is "
+                     "gone, add --force to free the address at once";
+        json_decref(call->json);
+        call->json = json_pack("{s:b}", "revoked", true);
+        return REVOCATION_AFTER_HOLD;
+    }
+    if (!hold_is_unleased(t, now)) {
         return t->state == LEASE_DECLINED ? REVOCATION_END_QUARANTINE : input->how;
     }
     call->note = replica_misses_voucher(sources->replica, t)
@@ -73,7 +88,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 
 static const struct call_task end_task = { prepare, NULL };
 
-struct call *one_lease_end_call(const struct lease_address *address, enum revocation how)
+static struct call *end_call(struct end_input wanted)
 {
     struct call *call = call_new(CALL_PROPOSE);
     struct end_input *input = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
@@ -81,30 +96,41 @@ struct call *one_lease_end_call(const struct lease_address *address, enum revoca
     if (input == NULL) {
         return call_free(call);
     }
-    *input = (struct end_input){ *address, how };
+    *input = wanted;
     call->input = input;
     call->task = &end_task;
     return call;
 }
 
-static void end_lease(
-    const struct http_request *request, struct http_answer *answer, enum revocation how)
+struct call *one_lease_end_call(const struct lease_address *address, enum revocation how)
 {
-    struct lease_address address;
+    return end_call((struct end_input){ .address = *address, .how = how });
+}
 
-    if (one_lease_read(request, answer, &address)) {
-        handler_answer_change(request, answer, one_lease_end_call(&address, how));
+static void end_lease(
+    const struct http_request *request, struct http_answer *answer, struct end_input input)
+{
+    if (one_lease_read(request, answer, &input.address)) {
+        handler_answer_change(request, answer, end_call(input));
     }
+}
+
+static bool is_forced(const struct http_request *request)
+{
+    return json_is_true(json_object_get(request->object, "force"));
 }
 
 void api_release_lease(const struct http_request *request, struct http_answer *answer)
 {
-    end_lease(request, answer, REVOCATION_RELEASE); /* with or without force */
+    const struct end_input input = { .how = REVOCATION_RELEASE,
+                                     .spares_running = !is_forced(request) };
+
+    end_lease(request, answer, input);
 }
 
 void api_revoke_lease(const struct http_request *request, struct http_answer *answer)
 {
-    bool is_forced = json_is_true(json_object_get(request->object, "force"));
+    const enum revocation how = is_forced(request) ? REVOCATION_AT_ONCE : REVOCATION_AFTER_HOLD;
 
-    end_lease(request, answer, is_forced ? REVOCATION_AT_ONCE : REVOCATION_AFTER_HOLD);
+    end_lease(request, answer, (struct end_input){ .how = how });
 }

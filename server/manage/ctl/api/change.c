@@ -39,6 +39,8 @@ static void print_done(const struct ctl_line *line, json_t *answer, const char *
     const char *id = json_string_value(json_object_get(answer, "id"));
     const char *free_at = json_string_value(json_object_get(answer, "free_at"));
     const char *unchanged = id == NULL ? "unchanged" : "unchanged: reservation";
+    const bool is_revoked = json_is_true(json_object_get(answer, "revoked")); /* not released */
+    const char *done = is_revoked ? "revoked" : what;
 
     if (ctl_wants_json(line)) {
         (void)ctl_print_json(json_incref(answer));
@@ -50,11 +52,12 @@ static void print_done(const struct ctl_line *line, json_t *answer, const char *
     }
     (void)printf(
         "%s%s%s (log index %lld)\n",
-        json_is_true(json_object_get(answer, "unchanged")) ? unchanged : what,
+        json_is_true(json_object_get(answer, "unchanged")) ? unchanged : done,
         id == NULL ? "" : " ",
         id == NULL ? "" : id,
         (long long)json_integer_value(json_object_get(answer, "index")));
-    if (free_at != NULL && json_object_get(answer, "note") == NULL) { /* else that says when */
+    /* Any other note says when the address is free. */
+    if (free_at != NULL && (is_revoked || json_object_get(answer, "note") == NULL)) {
         char time[TABLE_TIME_MAX];
         bool is_terminal = table_terminal_width(stdout) > 0;
 
