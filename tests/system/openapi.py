@@ -90,6 +90,7 @@ def check(method, path, status, headers, text):
     if "json" in kind:
         assert not list(mistakes(json.loads(text), response["content"][kind]["schema"])), (
             method, path, text, list(mistakes(json.loads(text), response["content"][kind]["schema"])))
+    assert path == "/v1/sql" or not re.search(r'"\d{4}-\d\d-\d\d [\d:.]{12}"', text), f"{path} has a time of SQL: {text}"
     assert ("ETag" in headers) == ("ETag" in response.get("headers", {})) or "dry-run" in path
     if kind == "application/problem+json":
         assert json.loads(text)["status"] == status
