@@ -1,5 +1,6 @@
 """Requests with JSON to the socket of a node."""
 import json
+import re
 
 from conftest import ask_for_text
 
@@ -8,6 +9,12 @@ def ask(node, *words, **more):
     """Status, headers and JSON of one request."""
     status, headers, text = ask_for_text(node, *words, **more)
     return status, headers, json.loads(text)
+
+
+def in_rfc_3339(rows):
+    """Rows of SQL as tuples, with their times as the API writes them."""
+    return [tuple(re.sub(r"^(\d{4}-\d\d-\d\d) ([\d:.]{12})$", r"\1T\2Z", cell) if isinstance(cell, str) else cell
+                  for cell in row) for row in rows]
 
 
 def sql(node, statement, **more):

@@ -11,6 +11,7 @@ import time
 from contextlib import closing
 
 import faults
+from api_socket import in_rfc_3339
 from conftest import ROOT
 from lab import run
 
@@ -68,11 +69,11 @@ def bring_back(lab, archive):
 
 
 def views(node):
-    """Every view of the node's database but the raw ones: its columns, and its rows."""
+    """Every view of the node's database but the raw ones: its columns, and its rows with times as 0.9.0 wrote them."""
     found = {}
     for (view,) in node.sql(f"select name from sqlite_master where type = 'view' and name not in {RAW_VIEWS} order by name"):
         columns = [name for (name,) in node.sql(f"select name from pragma_table_info('{view}')")]
-        found[view] = columns, node.sql(f"select {', '.join(columns)} from {view}")
+        found[view] = columns, in_rfc_3339(node.sql(f"select {', '.join(columns)} from {view}"))
     return found
 
 
@@ -96,7 +97,7 @@ def lost(before, node, but=(), changing=()):
                 ignored += OF_SPARES if "closed" in columns else CORRECTED
             kept = [i for i, name in enumerate(columns) if name not in ignored]
             selected = ", ".join(columns[i] for i in kept)
-            now = set(copy.execute(f"select {selected} from {view}"))
+            now = set(in_rfc_3339(copy.execute(f"select {selected} from {view}")))
             now.update(spares.get(view, ()))
             if numbers and view == "pool_use":  # `used_reserved` may be NULL for 0 until the pool has spare addresses again
                 now.update(copy.execute(f"select {selected.replace('used_reserved', 'coalesce(used_reserved, 0)')} from {view}"))

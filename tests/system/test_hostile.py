@@ -12,6 +12,7 @@ import socket
 import subprocess
 
 import pytest
+from api_socket import in_rfc_3339
 from conftest import LEASEHOLD, ROOT, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
 from lab import wait_for
 from rawclient import ACK, REQUEST, RawClient
@@ -289,7 +290,7 @@ def test_the_api_answers_with_the_rows_of_the_view(hostile):
         answer = json.loads(get("/v1/leases?limit=10000")(lab, node))
         view = json.loads(post_sql(VIEW + " order by address_n")(lab, node))
         assert answer["columns"] == view["columns"] and answer["total"] == len(given)
-        assert [[row[c] for c in view["columns"]] for row in answer["leases"]] == view["rows"]
+        assert [tuple(row[c] for c in view["columns"]) for row in answer["leases"]] == in_rfc_3339(view["rows"])
 
 
 def test_the_pages_of_every_order_meet(hostile):

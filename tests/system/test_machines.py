@@ -433,7 +433,8 @@ def test_what_cannot_be_undone_asks_first(lab, browser, given, operating):
         browser.click(words)
         browser.sees("This cannot be undone.")
         if state == "released":
-            browser.click("The client is gone, so free the address at once")
+            browser.tab_to("The client is gone, so free the address at once")
+            browser.keys(Keys.SPACE)
         browser.click(words)
         browser.sees(f"{address} is free" + ("." if state == "released" else " from"), f"{address}, {state}")
     assert not browser.complaints()

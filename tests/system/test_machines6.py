@@ -5,6 +5,7 @@ import re
 import subprocess
 
 import pytest
+from api_socket import in_rfc_3339
 from browser import MARKUP, Browser, Keys
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import fqdn, ia_na, ia_pd
@@ -90,7 +91,7 @@ def test_the_rows_are_those_of_the_view(lab):
     rows = ask(lab, "leases?family=6")
     columns = rows["columns"]
     view = wait_for(lambda: len(found := lab.node.sql(f"select {', '.join(columns)} from leases6")) == rows["total"] and found)
-    assert sorted(view, key=str) == sorted((tuple(row[c] for c in columns) for row in rows["leases"]), key=str)
+    assert sorted(in_rfc_3339(view), key=str) == sorted((tuple(map(row.get, columns)) for row in rows["leases"]), key=str)
     for row, name in zip(rows["leases"], leased(rows["leases"])):
         assert ask(lab, f"leases/{name.replace('/', '_')}") == row
 
@@ -266,7 +267,8 @@ def test_the_dashboard_shows_both_families_and_a_network_without_ipv4(lab, brows
         browser.sees(words)
     browser.press("Leases and more")
     browser.press("Free the address", beside=lab.router.prefix)
-    browser.click("The client is gone, so free the address at once")
+    browser.tab_to("The client is gone, so free the address at once")
+    browser.keys(Keys.SPACE)
     browser.click("Free the address")
     browser.sees(f"{lab.router.prefix} is free.")
     assert not browser.complaints()
