@@ -259,7 +259,7 @@ def columns_of(browser):
 
 def test_who_may_read_finds_sorts_and_saves_and_changes_nothing(lab, browser, given):
     label(lab, ODD, MARKUP)
-    browser.enter(lab.nodes[1], "read", "leases?search=desk")
+    browser.enter(lab.nodes[1], "read", "machines?search=desk")
     browser.until(lambda: rows_of(browser) == ["desk-1", "desk-10"])
     assert columns_of(browser) == ["Client", "MAC address", "Vendor", "Address", "Network", "Lease ends", "Seen"]  # no ports
     browser.press("Client")
