@@ -22,7 +22,7 @@
  * - options that do not fit into a reply of 576 bytes, the most that some clients accept
  * - a subnet with a pool whose clients get no gateway or no DNS server; `routers: {send: no}` says
  *   that this is intended
- * - a gateway outside its clients' subnet
+ * - a gateway outside its clients' subnet, or one that is also the virtual IP
  * - a DNS server on loopback
  * - an option that reaches no client, because each network or subnet has its own value
  * - a pool that contains the address of a router or server, which will not be assigned
@@ -366,35 +366,39 @@ bool settings_note_is_unmatched(const struct network *network, const struct rese
             (r->client_id.n > 0 && !is_mac_based(r->client_id)));
 }
 
-static void check_identifiers(struct checker *l, const struct network *n, const struct subnet *s)
+static void check_identifiers(
+    struct problem_list *found, const struct network *n, const struct subnet *s)
 {
     for (unsigned i = 0; i < s->n_reservations; i++) {
         if (settings_note_is_unmatched(n, &s->reservations[i])) {
-            l->found.here.reservation = (int)i;
-            problem_add(&l->found, "%s", settings_note_unmatched);
+            found->here.reservation = (int)i;
+            problem_add(found, "%s", settings_note_unmatched);
         }
     }
-    l->found.here.reservation = -1;
+    found->here.reservation = -1;
 }
 
 /* --- classes that refer to unknown networks --- */
 
-static void check_class_networks(struct checker *l)
+/* Checks the classes that are @blocked, or the others. */
+static void check_class_networks(
+    struct problem_list *found, const struct network_map *map, bool blocked)
 {
-    const struct settings *s = network_map_settings(l->map);
+    const struct settings *s = network_map_settings(map);
 
     for (unsigned i = 0; i < s->n_classes; i++) {
-        l->found.here.client_class = (int)i;
-        for (unsigned k = 0; k < s->classes[i].n_terms; k++) {
+        found->here.client_class = (int)i;
+        for (unsigned k = 0; s->classes[i].is_blocked == blocked && k < s->classes[i].n_terms;
+             k++) {
             const struct class_term *t = &s->classes[i].terms[k];
 
-            if (t->kind == TERM_NETWORK && network_map_by_name(l->map, t->value) == NULL) {
+            if (t->kind == TERM_NETWORK && network_map_by_name(map, t->value) == NULL) {
                 problem_add(
-                    &l->found,
+                    found,
                     "%s in the network %.*s, but no network has this name; if you renamed it, do "
                     "so in the class %.*s too",
-                    s->classes[i].is_blocked ? "a block has no effect: it is for clients"
-                                             : "a class looks for clients",
+                    blocked ? "a block has no effect: it is for clients"
+                            : "a class looks for clients",
                     (int)t->value.n,
                     (const char *)t->value.at,
                     (int)s->classes[i].name.n,
@@ -402,10 +406,26 @@ static void check_class_networks(struct checker *l)
             }
         }
     }
-    l->found.here.client_class = -1;
+    found->here.client_class = -1;
 }
 
 /* --- all checks --- */
+
+void settings_notes_collect_faults(struct problem_list *found, const struct network_map *map)
+{
+    const struct settings *s = network_map_settings(map);
+
+    subnet_notes_collect_faults(found, s);
+    check_class_networks(found, map, true);
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        found->here.network = (int)i;
+        for (unsigned k = 0; k < s->networks[i].n_subnets; k++) {
+            found->here.subnet = (int)k;
+            check_identifiers(found, &s->networks[i], &s->networks[i].subnets[k]);
+        }
+    }
+    found->here = problem_nowhere();
+}
 
 static void check_subnets(struct checker *l)
 {
@@ -422,7 +442,6 @@ static void check_subnets(struct checker *l)
                 check_range(l, subnet, &subnet->pools[m]);
             }
             l->found.here.pool = -1;
-            check_identifiers(l, &s->networks[i], subnet);
         }
         l->found.here.subnet = -1;
     }
@@ -439,11 +458,12 @@ static int check_all(struct checker *l, const struct settings_file *file, bool w
     if (r == 0) {
         l->map = map;
         make_client(l);
+        settings_notes_collect_faults(&l->found, map);
         subnet_notes_collect_useless(&l->found, network_map_settings(map));
         check_options(l);
         check_everywhere(l);
         check_subnets(l);
-        check_class_networks(l);
+        check_class_networks(&l->found, map, false);
         boot_notes_collect(&l->found, network_map_settings(map));
         names_notes_collect(&l->found, network_map_settings(map));
         names_notes_of_reservations(&l->found, map);

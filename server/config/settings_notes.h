@@ -2,6 +2,7 @@
 #define CONFIG_SETTINGS_NOTES_H
 
 #include "server/config/settings_file.h"
+#include "storage/settings/problem_list.h"
 
 /*
  * Warnings about settings that are valid, but probably not intended.
@@ -19,6 +20,10 @@ int settings_notes(
 /* The same without those of a missing router or DNS server, for a caller that asks for these. */
 int settings_notes_without_missing(
     const struct settings_file *file, struct bytes text, struct config_problems *ret_notes);
+
+/* Adds the warnings about values that cannot work. They are no errors, because settings that were
+ * stored with one must still open. */
+void settings_notes_collect_faults(struct problem_list *found, const struct network_map *map);
 
 /* Returns true if @r can match no client because @network ignores client identifiers.
  * settings_note_unmatched is the warning for that. */

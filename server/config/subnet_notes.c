@@ -150,6 +150,34 @@ static void check_gateway(struct problem_list *found, const struct served *s)
     found->here.pool = found->here.reservation = -1;
 }
 
+static bool has_gateway(const struct served *s, struct option_list own, struct ip4 address)
+{
+    for (struct reader r = reader_of(value_of(s, own, OPTION_ROUTERS));
+         r.rest.n >= sizeof address.value;) {
+        if (reader_u32(&r) == address.value) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_service_address(struct problem_list *found, const struct served *s)
+{
+    const struct ip4 address = s->network->service_address;
+    bool is_gateway = has_gateway(s, s->subnet->options, address);
+
+    for (unsigned i = 0; i < s->subnet->n_pools; i++) {
+        is_gateway = is_gateway || has_gateway(s, s->subnet->pools[i].options, address);
+    }
+    if (is_gateway && !ip4_is_any(address)) {
+        problem_add(
+            found,
+            "the service-address %s is the clients' gateway: a node would take this address from "
+            "the router, and get their traffic; choose an unused address",
+            address_text_of(address).text);
+    }
+}
+
 /* --- options that inner scopes override everywhere --- */
 
 struct reach {
@@ -323,9 +351,27 @@ static void check_all_loopback(struct problem_list *found, const struct settings
     }
 }
 
-void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s)
+void subnet_notes_collect_faults(struct problem_list *found, const struct settings *s)
 {
     check_all_loopback(found, s);
+    found->here = problem_nowhere();
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network *network = &s->networks[i];
+
+        found->here.network = (int)i;
+        for (unsigned k = 0; k < network->n_subnets; k++) {
+            const struct served served = { s, network, &network->subnets[k] };
+
+            found->here.subnet = (int)k;
+            check_gateway(found, &served);
+            check_service_address(found, &served);
+        }
+    }
+    found->here = problem_nowhere();
+}
+
+void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s)
+{
     found->here = problem_nowhere();
     check_reach(found, s->options, s->networks, s->n_networks, false);
     check_reach(found, s->options6, s->networks, s->n_networks, true);
@@ -336,11 +382,6 @@ void subnet_notes_collect_useless(struct problem_list *found, const struct setti
         check_reach(found, network->options, network, 1, false);
         found->here.is_in_ipv6 = true;
         check_reach(found, network->ipv6.options, network, 1, true);
-        found->here.is_in_ipv6 = false;
-        for (unsigned k = 0; k < network->n_subnets; k++) {
-            found->here.subnet = (int)k;
-            check_gateway(found, &(struct served){ s, network, &network->subnets[k] });
-        }
         found->here = problem_nowhere();
     }
 }

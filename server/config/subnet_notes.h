@@ -11,8 +11,11 @@
  */
 void subnet_notes_collect(struct problem_list *found, const struct settings *s);
 
-/* Warns of gateways that are outside their clients' subnet, of DNS servers on loopback, and of
- * options that reach no client, because each subnet has its own. */
+/* Warns of gateways that are outside their clients' subnet or are the virtual IP, and of DNS
+ * servers on loopback. */
+void subnet_notes_collect_faults(struct problem_list *found, const struct settings *s);
+
+/* Warns of options that reach no client, because each subnet has its own. */
 void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s);
 
 /* Returns false if the subnet, or a pool or reservation of it, has such a gateway. */

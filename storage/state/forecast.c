@@ -14,7 +14,7 @@
 struct reading {
     struct forecast *f;
     struct db *db;
-    const struct network_map *rows; /* see struct forecast_change */
+    struct forecast_change change;
     struct forecast_context context;
     forecast_evaluator *evaluate;
     void *data;
@@ -65,6 +65,9 @@ static int count(const struct reading *r, const struct lease *l)
     const struct forecast_prospect next = prospect_of(r, r->context.map, l);
     struct forecast_prospect current = { .fate = FORECAST_STAYS };
 
+    if (r->change.observe != NULL) {
+        r->change.observe(r->data, &r->context, l, next.fate);
+    }
     if (next.fate == FORECAST_DROPPED) { /* it is reported as long as the lease has a subnet */
         const bool has_subnet = network_map_subnet_of(r->context.before, l->address, NULL) != NULL;
 
@@ -268,7 +271,7 @@ static int read_all(struct reading *r)
         rv = read_head(r);
     }
     if (rv == 0) {
-        rv = r->rows == NULL ? adopt_rows(f) : copy_rows(f->map, r->rows);
+        rv = r->change.rows == NULL ? adopt_rows(f) : copy_rows(f->map, r->change.rows);
     }
     if (rv == 0) {
         rv = resolve(r, &f->map);
@@ -310,7 +313,7 @@ int forecast_run_change(
     struct forecast *ret_forecast)
 {
     struct reading reading = {
-        .f = ret_forecast, .rows = change.rows, .evaluate = evaluate, .data = data
+        .f = ret_forecast, .change = change, .evaluate = evaluate, .data = data
     };
     int r = 0;
 

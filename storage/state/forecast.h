@@ -79,6 +79,13 @@ struct forecast_change {
     /* If not NULL, its operators' reservations and blocks replace the stored ones. They must fit
      * the document. */
     const struct network_map *rows;
+    /* If not NULL, it is called once for each IPv4 client, with the data of the evaluator and with
+     * what that has returned for the new settings. */
+    void (*observe)(
+        void *data,
+        const struct forecast_context *context,
+        const struct lease *lease,
+        enum forecast_fate fate);
 };
 
 /* Like forecast_run(). */

@@ -115,7 +115,7 @@ class Pair(Site):
             f.write(f"networks:\n  - name: lan\n    subnets: [{{subnet: {LAN}.0/24}}]\n")
             f.writelines(f"  - name: vlan-{n}\n    lease-time: {LEASE_S}s\n"
                          f"    subnets: [{{subnet: 10.1.{n}.0/24, pools: [{{range: {pool(n)}}}]}}]\n" for n in NETWORKS)
-        first.ctl("settings", "apply", f.name)
+        first.apply_file(f.name)
 
     def is_normal(self):
         return all(host.is_ready() for host in self.hosts)

@@ -254,7 +254,7 @@ def settings_restored():
     for lab, before in found.items():
         after, node = agreed_settings(lab)
         if after != before:  # `settings apply` would leave a note about an outdated file
-            status, _, text = ask_for_text(node, "PUT", "/v1/settings", before.encode())
+            status, _, text = ask_for_text(node, "PUT", "/v1/settings?force=yes", before.encode())
             assert status == 200, text
 
 

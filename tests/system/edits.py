@@ -87,7 +87,7 @@ class Change:
                     f"node drain {number}".split(), f"node resume {number}".split())
 
     def settings(self):
-        self.words = ["settings", "apply", self.file("changed.yaml", self.text + f"# change {self.serial}\n")]
+        self.words = ["settings", "apply", "--force", self.file("changed.yaml", self.text + f"# change {self.serial}\n")]
         self.is_in_force = is_one(
             f"select count(*) from settings where instr(source, '# change {self.serial}' || char(10)) > 0")
 

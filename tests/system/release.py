@@ -51,7 +51,7 @@ block add --address 192.168.77.198
 block remove --address 192.168.77.198
 settings apply {folder}/changed.yaml --comment 'one more excluded'
 settings rollback 1
-settings apply {folder}/changed.yaml --comment 'an outdated file'
+settings apply {folder}/changed.yaml --comment 'an outdated file' --force
 token add desk --role operate --cluster --for 90d
 token add router --role prefix --cluster
 prefix set isp 2001:db8:a000::/56 --valid 300d --preferred 200d

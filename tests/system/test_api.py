@@ -242,7 +242,7 @@ def test_settings_are_changed_on_every_node_or_nowhere(cluster):
     right = network(pool="192.168.77.100-192.168.77.210")
     status, _, _ = ask(node, "PUT", "/v1/settings", right, {"If-Match": f'"{before + 1}"'})
     assert status == 412
-    status, headers, body = ask(node, "PUT", "/v1/settings", right, {"If-Match": f'"{before}"'})
+    status, headers, body = ask(node, "PUT", "/v1/settings?force=yes", right, {"If-Match": f'"{before}"'})
     assert status == 200 and body["version"] == before + 1
     for other in cluster.nodes.values():
         assert wait_for(lambda: version(other) == before + 1)
@@ -260,7 +260,7 @@ def test_the_command_line_says_every_mistake_and_its_exit_code(cluster, tmp_path
         told = leasehold("settings", *words, socket_path=node.socket if words[0] == "apply" else None)
         assert told.returncode == 1 and f"{bad}:6:" in told.stderr and "five" in told.stderr
     assert leasehold("settings", "check", str(good)).returncode == 0
-    assert leasehold("settings", "apply", str(good), socket_path=node.socket).returncode == 0
+    assert leasehold("settings", "apply", str(good), "--force", socket_path=node.socket).returncode == 0
     assert leasehold("settings", "show", socket_path=node.socket).stdout == good.read_text()
     assert leasehold("settings", "chekc", "x").returncode == 2
     assert "settings check" in leasehold("settings", "chekc", "x").stderr
@@ -310,7 +310,7 @@ def test_without_a_majority_settings_are_refused_with_exit_code_four(cluster, tm
         assert cluster.nodes[number].stop() == 0
     assert wait_for(lambda: ask(node, "GET", "/readyz")[0] == 503)
     assert ask(node, "GET", "/healthz")[0] == 200
-    assert leasehold("settings", "apply", str(file), socket_path=node.socket).returncode == 4
+    assert leasehold("settings", "apply", str(file), "--force", socket_path=node.socket).returncode == 4
     assert not os.path.exists(cluster.nodes[2].socket)
     for number in (2, 3):
         cluster.nodes[number].start()

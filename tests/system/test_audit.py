@@ -128,7 +128,8 @@ def test_changes_are_kept_longer_than_other_events_and_as_long_as_the_settings_s
     node = lab.nodes[1]
     changes = node.sql(AUDIT)
     settings = lab.completed(SETTINGS)
-    node.ctl("settings", "apply", write(lab, "short.yaml", settings + "events: {keep-for: 1s, keep-changes-for: 2y}\n"))
+    node.ctl("settings", "apply", "--force",
+             write(lab, "short.yaml", settings + "events: {keep-for: 1s, keep-changes-for: 2y}\n"))
     for each in lab.nodes.values():
         assert wait_for(lambda: each.sql("select count(*) from events where kind = 'bound'") == [(0,)])
         assert each.sql(AUDIT)[:len(changes)] == changes

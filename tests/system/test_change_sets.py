@@ -54,7 +54,7 @@ def lab():
 @pytest.fixture
 def node(lab):
     """A node whose settings have come from a file."""
-    assert ask(lab.nodes[1], "PUT", "/v1/settings", SETTINGS)[0] == 200
+    assert ask(lab.nodes[1], "PUT", "/v1/settings?force=yes", SETTINGS)[0] == 200
     return lab.nodes[1]
 
 
@@ -92,7 +92,7 @@ def test_a_file_of_settings_is_not_outdated_unasked(node, tmp_path):
 
     edit(node, "set", "192.168.77.9", "--comment", "x")
     assert ask(node, "DELETE", "/v1/reservations/192.168.77.9")[0] == 409
-    status, refusal = ask(node, "PUT", "/v1/settings?strict=yes", SETTINGS)
+    status, refusal = ask(node, "PUT", "/v1/settings", SETTINGS)
     assert status == 409 and "would undo" in refusal["detail"]
 
 
@@ -147,7 +147,7 @@ def test_each_has_an_id_of_its_own_and_moves_to_its_list(node):
 def test_a_key_that_would_change_its_meaning_is_written_anew(node):
     """By its name, the search list would also be sent in DHCPv6 once the reservation has an IPv6 address."""
     named = SETTINGS.replace("domain-name: print.example", "domain-search: print.example")
-    assert ask(node, "PUT", "/v1/settings", named)[0] == 200
+    assert ask(node, "PUT", "/v1/settings?force=yes", named)[0] == 200
     before = ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"]
     edit(node, "set", "192.168.77.9", "--address6", "::9")
     assert ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"] == {**before, "address6": ["::9"]}
@@ -167,7 +167,7 @@ def test_a_refusal_names_its_cause_and_changes_nothing(lab, node):
     assert source(node) == SETTINGS
     do(node, "reservation", "remove", "192.168.77.20")
 
-    assert ask(node, "PUT", "/v1/settings", SETTINGS.replace("192.168.77.9", leased))[0] == 200
+    assert ask(node, "PUT", "/v1/settings?force=yes", SETTINGS.replace("192.168.77.9", leased))[0] == 200
     edit(node, "set", leased, "--comment", "a stranger that held it before is no cause")
 
 
@@ -221,14 +221,14 @@ def test_a_second_card_goes_into_the_settings_on_request_so_that_their_file_can_
     assert ask(node, "PUT", "/v1/reservations/192.168.77.52" + EDIT, cards(52))[1]["settings_version"]
     assert ask(node, "PUT", "/v1/reservations/192.168.77.53" + EDIT, {**cards(53), "comment": "stays a row"})[0] == 200
     listed = "".join(f"          - {json.dumps(cards(n))}\n" for n in (51, 52))
-    assert ask(node, "PUT", "/v1/settings", SETTINGS.replace("          # Печать\n", listed))[0] == 200
+    assert ask(node, "PUT", "/v1/settings?force=yes", SETTINGS.replace("          # Печать\n", listed))[0] == 200
     assert rows(node, "select distinct origin, address from reservations where address like '%.5_' order by 2") == [
         ["file", "192.168.77.51"], ["file", "192.168.77.52"], ["command", "192.168.77.53"]]
     do(node, "reservation", "remove", "192.168.77.53")
 
 
 def test_a_warning_reaches_the_command_and_the_import(node, tmp_path):
-    assert ask(node, "PUT", "/v1/settings", "names: {zone: home.arpa}\n" + SETTINGS)[0] == 200
+    assert ask(node, "PUT", "/v1/settings?force=yes", "names: {zone: home.arpa}\n" + SETTINGS)[0] == 200
     table = tmp_path / "hosts.csv"
     table.write_text("ip,mac,hostname\n192.168.77.45,02:00:00:00:00:45,gate.cam\n")
     assert "line 2: its DNS name is gate.home.arpa" in ctl(node, "reservation", "import", str(table))[2]

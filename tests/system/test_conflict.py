@@ -99,7 +99,7 @@ def test_with_icmp_a_host_is_found_by_echo_and_with_no_it_is_not(cluster):
         text = SETTINGS.replace("        pools:", f"        conflict-detection: {how}\n        pools:")
         with open(path, "w") as f:
             f.write(text)
-        cluster.nodes[1].ctl("settings", "apply", path)
+        cluster.nodes[1].apply_file(path)
         client = RawClient(cluster, namespace)
         offer, seconds = offer_of(cluster, client, address)
         assert offer and (offer.yiaddr == address) == (how == "no")

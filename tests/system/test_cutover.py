@@ -143,7 +143,7 @@ def test_no_address_has_two_clients(kind, way):
         elif way == "step by step":
             settings = os.path.join(lab.folder, "network.yaml")
             subprocess.run([LEASEHOLD, "import", kind, old.config, "--output", settings], capture_output=True, check=True)
-            run(first, "settings", "apply", settings)
+            run(first, "settings", "apply", settings, "--force")  # they replace those of the set-up
             changed = set()
         assert set(re.findall(r"would replace: (\S+)", run(first, "lease", "import", kind, last, "--dry-run"))) >= changed
         assert set(re.findall(r"replaced: (\S+)", run(second, "lease", "import", kind, last))) >= changed

@@ -53,7 +53,7 @@ def apply(lab, text, *options):
     path = os.path.join(lab.folder, "changed.yaml")
     with open(path, "w") as f:
         f.write(text)
-    return lab.node.ctl("settings", "apply", path, *options)
+    return lab.node.ctl("settings", "apply", path, "--force", *options)
 
 
 def resolve(lab, kind):

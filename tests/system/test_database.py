@@ -139,7 +139,7 @@ def write_much(lab, number):
     line = "# nothing of interest " * 100  # few lines, because each is compared with every stored version
     with open(path, "w") as f:
         f.write(lab.completed(network()) + f"# {number}\n" + f"{line[:-1]}\n" * 450)
-    lab.nodes[1].ctl("settings", "apply", path, check=False)
+    lab.nodes[1].ctl("settings", "apply", path, "--force", check=False)
 
 
 def test_a_reader_without_an_end_is_named_and_the_disk_does_not_fill(lab):

@@ -117,7 +117,8 @@ def test_a_vlan_needs_an_interface_and_the_settings_alone(office, operations):
     assert reply.type == ACK and client.address.startswith("10.40.0.")
     assert (reply.options.get(3), reply.options.get(6)) == (bytes([10, 40, 0, 1]), bytes([192, 168, 1, 1]))
     client.close()
-    first.sh("leasehold settings apply network.yaml")
+    first.sh("leasehold settings apply network.yaml", status=1)  # the file lacks the VLAN
+    first.sh("leasehold settings apply network.yaml --force")
 
 
 def test_what_changes_every_day_is_changed(office, operations):
@@ -171,6 +172,7 @@ def test_another_server_is_left_behind(office):
     desk.write("migration/router.rsc", ROUTER)
     desk.write("migration/kea-leases4.csv", LEASES)
     desk.sh(f"cd migration\n{page.block('leasehold import rsc')}")
+    desk.sh("leasehold settings apply migration/network.yaml --force")  # unlike the guide's cluster, this one has settings
     shown = desk.sh(f"cd migration\n{page.block('leasehold lease import kea')}")
     assert wait_for(lambda: serving(desk, *NODES), 15)
     assert desk.sh("leasehold lease list").count("192.168.1.120") == 1, shown
@@ -178,7 +180,7 @@ def test_another_server_is_left_behind(office):
     assert "192.168.1.120,02:00:00:00:00:78" in desk.sh("cat migration/kea-leases4.csv")
     assert '"hw-address": "02:00:00:00:00:01"' in desk.sh("cat migration/kea-dhcp4.conf")
     page.all_used("leasehold setup")  # test_setup_files
-    desk.sh("leasehold settings apply network.yaml")
+    desk.sh("leasehold settings apply network.yaml --force")
 
 
 def test_a_cluster_is_looked_after(office, operations, backup):

@@ -32,7 +32,8 @@ def in_settings(node, text):
 
 
 def of_settings(node, text):
-    return ask_for_text(node, "PUT", f"/v1/settings?comment={quote(text)}", (network() + f"# {text!r}\n").encode())[0] == 200
+    path = f"/v1/settings?force=yes&comment={quote(text)}"
+    return ask_for_text(node, "PUT", path, (network() + f"# {text!r}\n").encode())[0] == 200
 
 
 def make_static(node, text):

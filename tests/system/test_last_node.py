@@ -89,7 +89,7 @@ def test_a_node_that_cannot_catch_up_after_its_start_leaves_dns_to_the_others(tm
         let_lead(lab, first)
         drop_above(lab, behind, 500)
         (tmp_path / "large.yaml").write_text(lab.completed(network_with_names()) + f"# {'large ' * 500}\n")
-        first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
+        first.apply_file(str(tmp_path / "large.yaml"))
         behind.kill(at_once=True)
         behind.start()
         assert wait_for(lambda: behind.get("/healthz") and ("node-stalled", 3) in alerts_by_id(behind), 4 * PATIENCE_S)

@@ -64,7 +64,7 @@ def test_a_node_that_is_heard_and_cannot_catch_up_does_not_count(tmp_path):
         let_lead(lab, first)
         drop_above(lab, stalled, 500)
         (tmp_path / "large.yaml").write_text(lab.completed(with_reservations(80)))
-        first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
+        first.apply_file(str(tmp_path / "large.yaml"))
         for node in lab.nodes.values():
             assert wait_for(lambda n=node: ("node-stalled", 3) in alerts_by_id(n), LONG_S), alerts_by_id(node)
             assert "MTU" in alerts_by_id(node)["node-stalled", 3]["text"]

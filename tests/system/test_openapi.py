@@ -430,7 +430,7 @@ def test_a_change_that_is_asked_with_more_than_it_knows_is_refused(node, method,
     """Who writes dry_run for dry-run, or asks for one where there is none, wants nothing to be changed."""
     known = [p["name"] for p in operation.get("parameters", []) if p["in"] == "query"]
     before = last_change(node)
-    for query in ("dry_run=yes", "x", "force=yes", *[f"{name}=no&{name}=yes" for name in known]):
+    for query in ("dry_run=yes", "x", *["force=yes"] * ("force" not in known), *[f"{name}=no&{name}=yes" for name in known]):
         status, _, text = ask_for_text(node, method, f"{path}?{query}")
         assert status == 400 and query.split("=")[0] in json.loads(text)["detail"], (query, status, text)
     if "requestBody" not in operation:

@@ -266,7 +266,7 @@ def test_all_reservations_that_settings_leave_without_a_subnet_are_told_at_once(
 def test_a_reservation_by_an_identifier_that_counts_for_nothing_is_told(roles, tmp_path):
     path = tmp_path / "network.yaml"
     path.write_text(roles.network.replace("    probation: 1m\n", "    probation: 1m\n    match-client-id: no\n"))
-    assert ctl(roles.maker, "settings", "apply", str(path))[0] == 0
+    assert ctl(roles.maker, "settings", "apply", str(path), "--force")[0] == 0
     for client, is_told in (("--client-id", "00616263"), True), (("--client-id", "01:02:00:00:00:00:22"), False):
         code, _, err = ctl(roles.maker, "reservation", "add", "192.168.77.81", *client)
         assert code == 0 and ("matches nobody" in err) == is_told, err
@@ -344,8 +344,8 @@ def test_a_dry_run_says_what_would_become_of_the_clients(roles, client, tmp_path
     out = do(roles.answerer, "settings", "apply", str(path), "--dry-run")
     assert "it moves 1," in out and f"{ack.yiaddr} moves to 192.168.77.30" in out
     path.write_text(roles.network.replace("192.168.77.100-192.168.77.200", "192.168.77.240"))
-    assert f"{ack.yiaddr} is refused" in do(
-        roles.maker, "settings", "apply", str(path), "--dry-run")
+    code, out, _ = ctl(roles.maker, "settings", "apply", str(path), "--dry-run")
+    assert code == 0 and f"{ack.yiaddr} is refused" in out
     assert roles.maker.sql("select version from settings where in_force") == version
 
 
@@ -354,7 +354,7 @@ def test_settings_that_change_under_load_lose_no_answer(roles, cluster, namespac
     clients = [RawClient(cluster, namespace) for _ in range(8)]
     for i, c in enumerate(clients * 3):
         path.write_text(roles.network + f"# {i}\n")
-        apply = subprocess.Popen([LEASEHOLD, "settings", "apply", str(path), "--socket",
+        apply = subprocess.Popen([LEASEHOLD, "settings", "apply", str(path), "--force", "--socket",
                                   roles.maker.socket], stdout=subprocess.DEVNULL)
         c.new_transaction()
         c.send(DISCOVER)  # once: no retransmission hides a lost answer
@@ -377,7 +377,7 @@ def test_every_node_holds_the_same_in_the_end(cluster):
 def test_what_is_so_already_is_told_and_nothing_goes_into_the_log(roles, tmp_path):
     path = tmp_path / "network.yaml"
     path.write_text(roles.network + "# once more\n")
-    assert ctl(roles.maker, "settings", "apply", str(path))[0] == 0  # it warns that it undoes what other tests have applied
+    assert ctl(roles.maker, "settings", "apply", str(path), "--force")[0] == 0  # it undoes what other tests have applied
     do(roles.maker, "reservation", "add", "192.168.77.65", "--client-id", "0165", "--comment", "x")
 
     def applied():
@@ -406,7 +406,7 @@ def test_a_dry_run_tells_who_is_in_a_pool_for_classes(roles, client, tmp_path):
     assert "1 may lose their address" in out and f"192.168.77.{last} depends on the classes of its client" in out
     n_refused = int(re.search(r"refuses (\d+)", out)[1])
     path.write_text(path.read_text().replace("architecture: 7", "vendor-class: phone"))  # a lease remembers that
-    assert f"refuses {n_refused + 1} at their next renewal" in do(roles.maker, "settings", "apply", str(path), "--dry-run")
+    assert f"refuses {n_refused + 1} at their next renewal" in ctl(roles.maker, "settings", "apply", str(path), "--dry-run")[1]
 
 
 def test_mistakes_are_told_to_programs_too(tmp_path):

@@ -189,7 +189,7 @@ def test_a_link_to_a_network_that_settings_lack_is_told(lab):
     def apply(text):
         with open(path, "w") as f:
             f.write(lab.completed(text))
-        first.ctl("settings", "apply", path)
+        first.ctl("settings", "apply", path, "--force")
     apply(NETWORK.replace("name: lan", "name: lobby"))
     assert wait_for(lambda: "event=link-misplaced network=lan interface=lan0 node=1 address=192.168.77.1 "
                             "address_fits=lobby" in first.log_text())

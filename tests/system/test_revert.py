@@ -32,7 +32,7 @@ def node(lab, tmp_path):
     node = lab.nodes[2]
     empty = save(node, tmp_path / "empty")
     yield node
-    node.ctl("snapshot", "revert", str(empty), "--yes")
+    node.ctl("snapshot", "revert", str(empty), "--force")
 
 
 def send(node, method, path, body=None, headers=None, status=200):
@@ -77,7 +77,7 @@ def make_mistakes(node, path):
         send(node, "DELETE", f"/v1/reservations/{name}")
     reserve(node, 3, f"{LAN}.12", instead_of=f"{LAN}.13")
     reserve(node, 2, f"{LAN}.13")
-    send(node, "PUT", "/v1/settings", send(node, "GET", "/v1/settings")["source"].replace("10.9.", "10.8."))
+    send(node, "PUT", "/v1/settings?force=yes", send(node, "GET", "/v1/settings")["source"].replace("10.9.", "10.8."))
     reserve(node, 6, "10.8.0.16")
     send(node, "DELETE", f"/v1/blocks/address/{LAN6}::66")
     send(node, "PUT", f"/v1/blocks/hw-address/{mac(7)}")
@@ -200,11 +200,24 @@ def test_an_admin_reverts_in_the_dashboard(lab, node, tmp_path):
         assert not page.complaints()
 
 
+def test_a_script_needs_force_for_a_revert_that_is_harmful(node, tmp_path):
+    good, file = send(node, "GET", "/v1/settings")["source"], tmp_path / "backup"
+    bad = "reservations: [{hw-address: '02:00:00:00:99:01', options: {domain-name-servers: 127.0.0.1}}]\n" + good
+    send(node, "PUT", "/v1/settings?force=yes", bad)
+    node.ctl("snapshot", "save", str(file))
+    send(node, "PUT", "/v1/settings?force=yes", good)
+    assert [harm["kind"] for harm in send(node, "POST", REVERT, file.read_bytes(), status=409)["harms"]] == ["value-cannot-work"]
+    code, _, error = ctl(node, "snapshot", "revert", file, "--yes")
+    assert code == 1 and "--force" in error and send(node, "GET", "/v1/settings")["source"] == good
+    node.ctl("snapshot", "revert", str(file), "--force")
+    assert send(node, "GET", "/v1/settings")["source"] == bad
+
+
 def test_the_backup_of_every_release_can_be_reverted_to(node):
     files = sorted(pathlib.Path(ROOT, "tests/released").glob("*/backup"))
     assert len(files) >= 6
     for file in files:
-        done = send(node, "POST", REVERT, file.read_bytes())
+        done = send(node, "POST", f"{REVERT}?force=yes", file.read_bytes())
         assert done["counts"]["skip"] == 0 and all(entered(node)[:2]), (file, done["changes"])
         again = send(node, "POST", f"{REVERT}?dry-run=yes", file.read_bytes())
         assert (again["counts"], again["settings"]) == (NOTHING, None)

@@ -41,7 +41,7 @@ def file(node, tmp_path):
     """A file with FIRST that was applied last."""
     click(node, "# before\n" + FIRST)
     (tmp_path / "network.yaml").write_text(FIRST)
-    assert run("apply", "network.yaml").returncode == 0
+    assert run("apply", "network.yaml", "--force").returncode == 0
     return tmp_path / "network.yaml"
 
 
@@ -95,7 +95,7 @@ def test_status_advises_to_apply_the_file_of_a_node_only_while_that_loses_nothin
     edit_files("")
 
 
-def test_a_script_applies_an_outdated_file_and_is_warned(lab, node, file):
+def test_a_script_is_refused_an_outdated_file_unless_it_forces(lab, node, file):
     click(node, FIRST + GUEST)
     clicked = in_force(node)
     file.write_text(NAMES + FIRST)
@@ -103,9 +103,11 @@ def test_a_script_applies_an_outdated_file_and_is_warned(lab, node, file):
     assert shown.returncode == 0 and f"version {clicked[0]}, " in shown.stdout and "-   - name: guest\n" in shown.stdout
     undone, _, effect = shown.stdout.partition("nothing is changed")
     assert "home.arpa" not in undone and "Domain: none -> home.arpa" in effect
-    refused = run("apply", file, "--strict")
-    assert refused.returncode == 1 and "would undo" in refused.stderr and in_force(node) == clicked
-    done = run("apply", file)
+    for words in (), ("--yes",), ("--json",):
+        refused = run("apply", file, *words)
+        assert refused.returncode == 1 and "would undo" in refused.stderr and "--force" in refused.stderr
+    assert in_force(node) == clicked
+    done = run("apply", file, "--force")
     assert done.returncode == 0 and re.fullmatch(r"settings \d+ are active \(log index \d+\)\n", done.stdout)
     assert "warning" in done.stderr and "- name: guest" in done.stderr and f"rollback {clicked[0]}" in done.stderr
 
@@ -119,7 +121,7 @@ def test_a_script_applies_an_outdated_file_and_is_warned(lab, node, file):
 
 def test_the_note_ends_when_a_file_brings_the_changes_back(node, file):
     click(node, FIRST + GUEST)
-    assert "undoes" in json.loads(run("apply", file, "--json").stdout) and status(node)["undone_settings"]
+    assert "undoes" in json.loads(run("apply", file, "--json", "--force").stdout) and status(node)["undone_settings"]
     file.write_text(FIRST + GUEST)
     assert run("apply", file, "--strict").returncode == 0 and status(node)["undone_settings"] is None
 
@@ -154,7 +156,7 @@ def test_a_copy_is_outdated_on_any_node_and_through_any_way(lab, node, file, tmp
     assert not is_outdated(file) and is_outdated(file, "--socket", lab.nodes[2].socket)
     (tmp_path / "copy.yaml").write_bytes(old.replace("\n", "\r\n").encode("utf-16"))
     assert is_outdated("copy.yaml") and is_outdated("-", text=old)
-    for query, expected in (("?dry-run=yes", 200), ("?strict=yes", 409), ("", 200)):
+    for query, expected in (("?dry-run=yes", 200), ("?dry-run=yes&strict=yes", 409), ("", 409), ("?force=yes", 200)):
         code, headers, text = ask_for_text(node, "PUT", f"/v1/settings{query}", old.encode())
         check("PUT", f"/v1/settings{query}", code, headers, text)
         assert (code, json.loads(text)["undoes"]["count"]) == (expected, 2)
@@ -168,7 +170,7 @@ def test_the_jobs_of_ci_are_one_file_although_each_has_another_host():
         other = node.ctl("token", "add", "other", "--role", "admin", "--cluster").split()[-1]
 
         def apply(name, text, token=node.tokens["admin"]):
-            return https.ask(node, "PUT", "/v1/settings?strict=yes", token, text, "", {"Leasehold-File": name})[0]
+            return https.ask(node, "PUT", "/v1/settings", token, lab.completed(text), "", {"Leasehold-File": name})[0]
 
         for job, text in enumerate(("# from git\n" + FIRST, FIRST + GUEST, NAMES + FIRST, NAMES + FIRST + GUEST)):
             assert apply(f"job-{job}:/ci/network.yaml", text) == 200
@@ -176,7 +178,7 @@ def test_the_jobs_of_ci_are_one_file_although_each_has_another_host():
         assert apply("job-4:/other/network.yaml", FIRST) == 409
         assert apply("job-0:/ci/network.yaml", FIRST) == 409, "a known host has its own copy"
         assert apply("job-4:/ci/network.yaml", FIRST) == 200
-        click(node, FIRST + GUEST)
+        click(node, lab.completed(FIRST + GUEST))
         assert apply("job-5:/ci/network.yaml", NAMES + FIRST) == 409
 
 
@@ -225,7 +227,7 @@ def test_an_edit_that_is_not_applied_is_kept_and_can_be_continued(node, file, tm
 
 def test_a_change_meanwhile_is_merged_and_a_conflict_is_left_to_the_person(node, file, tmp_path):
     file.write_text(FIRST + GUEST)
-    meanwhile = f"{LEASEHOLD} settings apply {file}; "
+    meanwhile = f"{LEASEHOLD} settings apply {file} --force; "
     assert "merged" in run("edit", EDITOR=meanwhile + SHORTER).stderr
     assert in_force(node)[1] == FIRST.replace("8h", "4h") + GUEST
     done = run("edit", EDITOR=meanwhile + "sed -i s/4h/2h/")

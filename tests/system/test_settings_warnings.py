@@ -21,6 +21,7 @@ CHANGES = [
     ("dns-server-is-node", "lan,", "lan, names: {zone: lab.example, server: 192.168.77.1, key: k},", "lab.example is node 1"),
     ("reservations-unmatched", "far,", "far, match-client-id: no,", "match-client-id: no: 1 (10.9.0.9)"),
 ]
+AS_EDIT = {"If-Match": "*"}  # which is never an outdated file
 
 
 @pytest.fixture(scope="module")
@@ -31,8 +32,8 @@ def node():
         yield lab.nodes[1]
 
 
-def send(node, method, path, text, expected=200):
-    status, headers, body = ask_for_text(node, method, path, text.encode())
+def send(node, method, path, text, expected=200, sent=None):
+    status, headers, body = ask_for_text(node, method, path, text.encode(), sent)
     assert status == expected, body
     check(method, path, status, headers, body)
     return json.loads(body)
@@ -42,14 +43,27 @@ def send(node, method, path, text, expected=200):
 def test_every_request_and_command_has_the_warning_once(node, tmp_path, kind, old, new, words):
     text, file = SETTINGS.replace(old, new), tmp_path / "network.yaml"
     file.write_text(text)
-    for request in ("POST", "/v1/settings:check"), ("PUT", "/v1/settings?dry-run=yes"), *[("PUT", "/v1/settings")] * 2:
+    for request in ("POST", "/v1/settings:check"), ("PUT", "/v1/settings?dry-run=yes"), *[("PUT", "/v1/settings?force=yes")] * 2:
         answer = send(node, *request, text)
         assert [(w["kind"], words in w["text"]) for w in answer["warnings"]] == [(kind, True)] and answer["notes"]
-    for command in ("check", file), ("apply", file, "--dry-run"), ("apply", file), ("rollback", answer["version"]):
+    for command in ("check", file), ("apply", file, "--dry-run"), ("apply", file, "--force"), \
+            ("rollback", answer["version"], "--force"):
         code, _, err = ctl(node, "settings", *map(str, command))
         assert code == 0 and err.count(words) == 1, err
-        assert send(node, "PUT", "/v1/settings", SETTINGS)["warnings"] == []
+        assert send(node, "PUT", "/v1/settings?force=yes", SETTINGS)["warnings"] == []
     assert json.loads(node.ctl("settings", "check", str(file), "--json"))["warnings"] == answer["warnings"]
+
+
+@pytest.mark.parametrize("kind, old, new, words", [change for change in CHANGES if change[0] != "dns-server-is-node"])
+def test_only_the_change_that_brings_a_warning_is_harmful(node, tmp_path, kind, old, new, words):
+    text, file = SETTINGS.replace(old, new), tmp_path / "network.yaml"
+    file.write_text(text)
+    assert [harm["kind"] for harm in send(node, "PUT", "/v1/settings", text, 409, AS_EDIT)["harms"]] == [kind]
+    code, _, err = ctl(node, "settings", "apply", str(file))
+    assert code == 1 and err.count(words) == 1 and send(node, "GET", "/v1/settings", "")["source"] == SETTINGS, err
+    send(node, "PUT", "/v1/settings?force=yes", text)
+    assert send(node, "PUT", "/v1/settings", text + "lease-time: 3h\n", 200, AS_EDIT)["warnings"]
+    send(node, "PUT", "/v1/settings?force=yes", SETTINGS)
 
 
 def test_a_refusal_names_the_reservations_that_lose_their_subnet(node):

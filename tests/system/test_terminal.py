@@ -87,7 +87,23 @@ def test_a_person_is_asked_before_settings_that_hit_many_clients(lab, smaller):
 def test_a_script_is_asked_nothing(lab, smaller):
     node = lab.nodes[1]
     node.ctl("settings", "rollback", "1")
-    assert re.fullmatch(r"settings 6 are active \(log index \d+\)\n", node.ctl("settings", "apply", smaller))
+    assert re.fullmatch(r"settings 6 are active \(log index \d+\)\n", node.ctl("settings", "rollback", "2"))
+
+
+def test_a_pool_that_is_too_small_needs_a_yes(lab):
+    node, path = lab.nodes[1], os.path.join(lab.folder, "tiny.yaml")
+    lab.apply(network())
+    before = version(node)
+    with open(path, "w") as f:
+        f.write(network(pool=f"192.168.77.210-192.168.77.{208 + MANY}"))
+    for words in (), ("--yes",):
+        with pytest.raises(RuntimeError, match=f"room for {MANY - 1} of its {MANY} present clients"):
+            node.ctl("settings", "apply", path, *words)
+    said, code = at_terminal(node, "settings", "apply", path)
+    assert "harmful: the pools" in said and (code, version(node)) == (1, before)
+    said, code = at_terminal(node, "settings", "apply", path, answer="y")
+    assert (code, version(node)) == (0, before + 1), said
+    lab.apply(network())
 
 
 def test_times_are_local_on_a_terminal_alone(lab):

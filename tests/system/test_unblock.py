@@ -45,7 +45,7 @@ def test_each_block_is_lifted_and_the_rest_stays(lab):
 
     def unblock(*words):
         return leasehold("block", "remove", *words, socket_path=node.socket)
-    assert ask_for_text(node, "PUT", "/v1/settings", SETTINGS.encode(), {"If-Match": '"1"'})[0] == 200
+    assert ask_for_text(node, "PUT", "/v1/settings?force=yes", SETTINGS.encode(), {"If-Match": '"1"'})[0] == 200
     assert is_served("02:00:00:00:00:09") and not is_served(ALONE) and not is_served(LISTED)
     assert "Планшет" in node.ctl("block", "list") and "blocked  yes" in node.ctl("who", "планшет")
 

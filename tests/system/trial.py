@@ -92,7 +92,7 @@ class Trial:
         path = os.path.join(self.lab.folder, "network.yaml")
         with open(path, "w") as f:
             f.write(network(node.number))
-        node.ctl("settings", "apply", path)
+        node.apply_file(path)
         self.answering = node
 
     def apart(self):

@@ -170,6 +170,7 @@ add_library(admin STATIC
   networks/renumber.c
   networks/router_list.c
   networks/settings.c
+  networks/settings_harms.c
   networks/settings_warnings.c
   networks/subnet_options.c
   notifier/delivery.c

@@ -53,7 +53,8 @@ const struct ctl_command ctl_commands[] = {
                 "it only warns of that; --router and --dns answer such questions. It stops at an "
                 "unknown encoding or column, and prints the --charset or --columns to add.\n\n"
                 "While another DHCP server answers, it stops before the settings, unless you add "
-                "--force. Turn that server off, and run the same command again. leasehold node invite "
+                "--force. Turn that server off, and run the same command again. Settings with a "
+                "value that cannot work need a yes, or --force too. leasehold node invite "
                 "adds more nodes, before or after.\n\n"
                 "The settings get pair-serves-alone: yes unless you decline. It takes effect while exactly two nodes vote.",
         .options = OPTIONS(OPT(INTERFACE), OPT(POOL), OPT(ROUTER), OPT(DNS), OPT(SUBNET6), OPT(ROUTER6), OPT(NAMES),
@@ -482,9 +483,10 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "FILE",
         .text = "go back to the settings, reservations, blocks and labels of a snapshot",
         .more = "Use it to undo a mistake. The cluster keeps running, and leases stay. It shows "
-                "what would come back, change and be removed, and asks; a script needs --yes. If "
+                "what would come back, change and be removed, and asks; a script needs --yes, "
+                "or --force if the change of the settings is harmful. If "
                 "it is cut off, run it again. It exits with 1 if something could not come back.",
-        .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(JSON)),
+        .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(JSON)),
         .run = ctl_snapshot_revert,
     },
     {
@@ -727,10 +729,10 @@ const struct ctl_command ctl_commands[] = {
         .more = "The editor is $VISUAL, $EDITOR, or that of the system. If you change nothing, "
                 "or empty the file, nothing is applied. After an error you can edit again. "
                 "Changes that others make meanwhile are merged with yours. On a terminal, the "
-                "command asks before it changes more than three clients, unless you add --yes. "
+                "command shows the review and asks, as settings apply does. "
                 "An edit that is not applied stays in a file in $TMPDIR or /var/tmp; give that as "
                 "FILE to continue.",
-        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES)),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE)),
         .run = ctl_settings_edit,
     },
     {
@@ -740,12 +742,13 @@ const struct ctl_command ctl_commands[] = {
         .more = "If the file has an error, nothing changes. With --dry-run nothing changes "
                 "either: it shows how many clients would get another address, would be refused "
                 "at their next renewal, or would no longer be served, and the first ten of "
-                "each. On a terminal, the command always shows this first, and asks before it "
-                "changes more than three clients, unless you add --yes. The file replaces all "
-                "settings. If it would undo changes that were made elsewhere since it was last "
-                "applied, a terminal shows them and asks, and so does --dry-run without asking. "
-                "A script applies the file with a warning, unless you add --strict.",
-        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(STRICT)),
+                "each. The file replaces all settings.\n\n"
+                "A change is harmful if, for example, it undoes changes that were made elsewhere, "
+                "has a value that cannot work, or leaves present clients without an address. On a "
+                "terminal, the command shows the review, and asks before a harmful change or one "
+                "that affects more than three clients. In a script, or with --yes, it refuses a "
+                "harmful change unless you add --force.",
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(STRICT)),
         .run = ctl_settings_apply,
     },
     {
@@ -798,7 +801,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "apply an earlier version of the settings again, as a new version",
         .more = "Reservations that were added by command stay. If one of them conflicts with the "
                 "earlier settings, the command is refused.",
-        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES)),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE)),
         .run = ctl_settings_rollback,
     },
     {

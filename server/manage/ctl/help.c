@@ -58,7 +58,12 @@ const char *ctl_option_text(const struct ctl_command *c, unsigned option)
         return "subnet of a reservation without an address";
     }
     if (option == CTL_OPTION_STRICT && c->run == ctl_settings_apply) {
-        return "refuse a file that would undo changes made elsewhere";
+        return "exit with 1 if the change is harmful, also in a dry run";
+    }
+    if (option == CTL_OPTION_FORCE &&
+        (c->run == ctl_settings_apply || c->run == ctl_settings_edit ||
+         c->run == ctl_settings_rollback || c->run == ctl_snapshot_revert)) {
+        return "make the change without a question, also if it is harmful";
     }
     return ctl_options[option].text;
 }

@@ -30,7 +30,8 @@ const UNSCROLLED_MAX = 6;
  * @property {boolean} risky
  *
  * @typedef {{ changes?: Change[], changes_are_all?: boolean }} Changes
- * @typedef {Changes & { subnets?: Subnet[], notes?: unknown[], warnings?: unknown[] }} Forecast
+ * @typedef {{ notes?: unknown[], warnings?: unknown[], harms?: unknown[] }} Judgement
+ * @typedef {Changes & Judgement & { subnets?: Subnet[] }} Forecast
  */
 
 /** @type {(label: string, value?: string) => unknown} */
@@ -90,7 +91,8 @@ export function changesOf({ changes = [], changes_are_all: areAll }) {
 }
 
 /** @param {Forecast} forecast */
-export const isRisky = ({ changes = [] }) => changes.some((change) => change.risky);
+export const isRisky = ({ changes = [], harms = [] }) =>
+  harms.length > 0 || changes.some((change) => change.risky);
 
 /**
  * Continues a headline that speaks only of addresses.

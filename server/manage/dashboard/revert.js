@@ -24,7 +24,7 @@ import { capital, count, exact, plural, sentence } from "./words.js";
  * @property {boolean} foreign
  * @property {string} saved_at
  * @property {string | null} settings
- * @property {object} review
+ * @property {{harms: unknown[]}} review
  * @property {Record<string, number>} counts
  * @property {Change[]} changes
  */
@@ -94,7 +94,8 @@ async function reviewRevert(path, body) {
     return;
   }
   const apply = async () => {
-    const { counts } = await ask(path, { ...how, headers: ifMatch(plan.plan) });
+    const query = plan.review.harms.length > 0 ? "?force=yes" : "";
+    const { counts } = await ask(path + query, { ...how, headers: ifMatch(plan.plan) });
     const rest = ` ${plural(counts.skip, "entry", "entries")} could not come back.`;
     return { told: `Reverted to the backup of ${exact(plan.saved_at)}.${counts.skip ? rest : ""}` };
   };

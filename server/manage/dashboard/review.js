@@ -42,6 +42,10 @@ export async function namesOf(hits, total) {
 // The warnings of the node, in its answer to a dry run or in a refusal.
 export const warningsOf = (answer) => (answer?.warnings ?? []).map((w) => h("p", { class: "alarm" }, sentence(w.text)));
 
+// The harms that the review does not show in another way: as a warning, a note, or in its title.
+const harmsOf = ({ harms, warnings, notes }) => harms.filter(({ kind, text }) => kind !== "clients-unserved" && ![...warnings, ...notes].some((w) => w.text === text))
+  .map(({ text }) => h("p", { class: "alarm" }, prose(sentence(text))));
+
 const notesOf = ({ notes }) => notes.length > 0 && h("div", { class: "many", tabindex: 0, role: "group", "aria-label": "Warnings" },
   notes.map(({ line, text }) => h("p", { class: "alarm" }, prose(sentence(text)), line > 0 && h("small", {}, ` Line ${line}`))));
 
@@ -99,7 +103,7 @@ export async function undo(earlier, live) {
   const forecast = await tryOut(earlier.source);
   const comment = `back to version ${earlier.version}`;
   const hitsClients = FATES.some(([fate]) => forecast[fate] > 0) || forecast.rebinds > 0 || renumberedIn(forecast).length > 0;
-  if (!hitsClients && forecast.warnings.length === 0) {
+  if (!hitsClients && forecast.warnings.length + forecast.harms.length === 0) {
     return put(earlier.source, { comment }, live.version);
   }
   await review(earlier.source, { title: "Undo", live, comment, forecast });
@@ -114,7 +118,7 @@ export async function review(body, { title, done, live = draft.live, comment = "
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0), names = await namesOf(hits, total);
   show({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
-    says: [...warnings.map((words) => h("p", { class: "alarm" }, words)), ...warningsOf(forecast), notesOf(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
+    says: [...warnings.map((words) => h("p", { class: "alarm" }, words)), ...harmsOf(forecast), ...warningsOf(forecast), notesOf(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
       `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),
     total > 0 && h("p", {}, names,
     !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
@@ -124,7 +128,7 @@ export async function review(body, { title, done, live = draft.live, comment = "
     isGrave: isRisky(forecast) || forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,
     async act({ comment: why }) {
       try {
-        const made = await put(body, why && { comment: why }, version);
+        const made = await put(body, { ...why && { comment: why }, ...forecast.harms.length > 0 && { force: "yes" } }, version);
         done?.();
         return { told: `Version ${made.version} is active.${made.lagging.length ? ` It reaches ${listed(made.lagging.map(nodeName))} later.` : ""}`,
           undo: version > 0 && (() => undo(live, { source: body, version: made.version })) };

@@ -17,7 +17,7 @@ import { commandsFor, serverAddresses } from "./setup_routers.js";
 import { forgetStep, stepsOf, turnTo, unsavedIn } from "./setup_steps.js";
 import { isSingle, state } from "./state.js";
 import { field } from "./tell.js";
-import { listed } from "./words.js";
+import { listed, sentence } from "./words.js";
 
 const PROBE_AGAIN_MS = 3000;
 const POLL_MS = 250;
@@ -124,6 +124,9 @@ function switchTask() {
   const others = h("div", { class: "stack" });
   const force = h("input", { type: "checkbox" });
   const override = h("div", { hidden: true }, field("Start anyway", { name: "force" }, force));
+  const harms = h("div", { class: "stack" });
+  const accept = h("input", { type: "checkbox" });
+  let harmful = ""; // the settings whose harms are shown
   const work = async () => {
     await plan.checked;
     if (plan.undecided !== "") {
@@ -137,7 +140,17 @@ function switchTask() {
     }
     const { settings, files, charset } = plan;
     const isForced = force.checked && !override.hidden;
-    const done = await step("start", { settings, files, charset, force: isForced });
+    const done = await step("start", {
+      settings, files, charset, force: isForced,
+      accepts_harm: accept.checked && harmful === settings,
+    });
+    if (done.harms) {
+      harmful = settings;
+      accept.checked = false;
+      draw(harms, done.harms.map(({ text = "" }) => warning("This is harmful.", sentence(text))),
+        field("Start with these settings anyway", { name: "accepts_harm" }, accept));
+      throw new Error("correct the settings under \"Network\", or confirm them");
+    }
     forgetDraft();
     forgetStep();
     screen(isSingle() ? "Your node serves" : "Your cluster serves",
@@ -156,7 +169,8 @@ function switchTask() {
     watchOthers(others, override);
   }
   return form({ verb: "Start serving", doing: "Switching over...", work },
-    origin, uploadButton("fresh-leases", "Upload the latest leases"), commands, others, override);
+    origin, uploadButton("fresh-leases", "Upload the latest leases"), commands, others, override,
+    harms);
 }
 
 export function showTasks() {

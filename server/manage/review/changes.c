@@ -8,9 +8,8 @@
 
 /*
  * The review that `settings edit`, `apply` and `rollback` show on a terminal, and the dashboard
- * before it applies. It lists each value that changes for clients, and what a new subnet gives. The
- * commands ask for confirmation if more than three clients lose their address, a block ends, or
- * clients lose their gateway or DNS servers; `--yes` skips this.
+ * before it applies. It lists each value that changes for clients, and what a new subnet gives.
+ * harms.h decides whether the change needs a yes.
  *
  * In each IPv4 subnet, the review tries an ordinary client, members of each class, and each
  * reservation of the settings. It does not try combinations of classes, or reservations that were

@@ -12,9 +12,9 @@
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/settings_body.h"
 #include "server/manage/admin/drift/outdated.h"
-#include "server/manage/admin/networks/link_forecast.h"
 #include "server/manage/admin/networks/renumber.h"
 #include "server/manage/admin/networks/schema.h"
+#include "server/manage/admin/networks/settings_harms.h"
 #include "server/manage/admin/networks/settings_warnings.h"
 #include "server/manage/review/changes.h"
 #include "storage/state/forecast.h"
@@ -327,43 +327,53 @@ static json_t *forecast_json(const struct forecast *f, json_t *misplaced_take)
 }
 
 static void answer_forecast(
+    struct http_answer *answer, struct settings_trial *trial, const struct origin *origin)
+{
+    const struct forecast *f = &trial->forecast;
+    json_t *json = forecast_json(f, link_forecast_misplaced(&trial->links, f->map));
+
+    (void)json_object_update_new(json, changes_of_settings(f->kept, f->map));
+    (void)json_object_set(json, "harms", trial->harms);
+    if (origin->outdated.undoes != NULL) {
+        (void)json_object_set(json, "undoes", origin->outdated.undoes);
+    }
+    if (origin->renumbering != NULL) {
+        (void)json_object_set_new(json, "renumbered", renumbering_json(origin->renumbering));
+    }
+    http_answer_json(answer, MHD_HTTP_OK, json);
+}
+
+/* Like settings_trial_run(). */
+static bool try_out(
     const struct http_request *request,
     struct http_answer *answer,
     const struct settings_file *settings,
-    const struct origin *origin)
+    const struct origin *origin,
+    struct settings_trial *ret_trial)
 {
-    struct forecast f;
-    struct link_forecast links;
-    char detail[CALL_DETAIL_MAX] = "";
+    const struct forecast_change change = { .document = settings->encoded, .rows = origin->rows };
 
-    if (!link_forecast_init(request, answer, &links)) {
-        return;
-    }
+    return settings_trial_run(request, answer, change, &origin->outdated, ret_trial);
+}
 
-    const struct forecast_change change = { settings->encoded, origin->rows };
-    int r = forecast_run_change(request->database, change, link_forecast_impact, &links, &f);
+/* If @is_strict, a harmful change is refused as it would be in earnest. */
+static void answer_dry_run(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct origin *origin,
+    bool is_strict)
+{
+    struct settings_trial trial;
 
-    if (r == 0) {
-        json_t *misplaced = link_forecast_misplaced(&links, f.map);
-        json_t *json = forecast_json(&f, misplaced);
-
-        (void)json_object_update_new(json, changes_of_settings(f.kept, f.map));
-        if (origin->outdated.undoes != NULL) {
-            (void)json_object_set(json, "undoes", origin->outdated.undoes);
-        }
-        if (origin->renumbering != NULL) {
-            (void)json_object_set_new(json, "renumbered", renumbering_json(origin->renumbering));
-        }
-        http_answer_json(answer, MHD_HTTP_OK, json);
-    } else if (r == FORECAST_CONFLICT) {
-        const uint64_t id = change_explain_conflict(f.map, operator_reservations(f.kept), detail);
-
-        http_problem(answer, MHD_HTTP_CONFLICT, detail, change_obstacle_json(id));
+    if (!try_out(request, answer, settings, origin, &trial)) {
+        /* the error is in @answer */
+    } else if (is_strict && json_array_size(trial.harms) > 0) {
+        settings_harms_refuse(answer, trial.harms, origin->outdated.undoes);
     } else {
-        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+        answer_forecast(answer, &trial, origin);
     }
-    forecast_deinit(&f);
-    link_forecast_deinit(&links);
+    settings_trial_deinit(&trial);
 }
 
 static bool comment_is_good(const struct http_request *request, struct http_answer *answer)
@@ -388,7 +398,7 @@ void settings_review(
         comment_is_good(request, answer) ? judge(request, answer, settings, rows) : NULL;
 
     if (judgement != NULL && settings_level_allows(request, answer, settings)) {
-        answer_forecast(request, answer, settings, &origin);
+        answer_dry_run(request, answer, settings, &origin, false);
     }
     add_judgement(answer, judgement);
     json_decref(judgement);
@@ -573,21 +583,39 @@ static bool find_origin(
     return true;
 }
 
-static void refuse_outdated(struct http_answer *answer, const struct outdated *outdated)
+/* Returns whether the settings may replace *@version (UINT64_MAX: any) without force. If not,
+ * @answer says why. Sets *@version to the one that was reviewed, so that no change made since then
+ * is overwritten. */
+static bool passes_review(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct origin *origin,
+    uint64_t *version)
 {
-    char detail[CALL_DETAIL_MAX];
+    struct settings_trial trial;
+    bool passes = try_out(request, answer, settings, origin, &trial);
 
-    (void)snprintf(
-        detail,
-        sizeof detail,
-        "the file would undo changes that were made elsewhere, from version %llu on; nothing is "
-        "changed. A dry run shows them, and `leasehold settings edit` keeps them",
-        (unsigned long long)outdated->since);
-    http_problem(answer, MHD_HTTP_CONFLICT, detail, json_pack("{s:O}", "undoes", outdated->undoes));
+    if (passes && *version == UINT64_MAX) {
+        *version = origin->file[0] != '\0' ? origin->outdated.in_force
+                                           : network_map_version(trial.forecast.kept);
+    }
+    if (passes && json_array_size(trial.harms) > 0) {
+        passes = false;
+        if (*version == network_map_version(trial.forecast.kept)) {
+            settings_harms_refuse(answer, trial.harms, origin->outdated.undoes);
+        } else { /* the harms are not those of the change that was asked for */
+            const struct call stale = { .has_majority = true, .result.outcome = OUTCOME_STALE };
+
+            handler_answer_refusal(answer, &stale);
+        }
+    }
+    settings_trial_deinit(&trial);
+    return passes;
 }
 
 struct put_arguments {
-    bool is_dry_run, is_strict, renumbers;
+    bool is_dry_run, is_strict, is_forced, renumbers;
     uint64_t version; /* from If-Match; UINT64_MAX: any */
 };
 
@@ -596,6 +624,7 @@ static bool read_arguments(
 {
     if (!handler_read_flag(request, answer, "dry-run", &ret->is_dry_run) ||
         !handler_read_flag(request, answer, "strict", &ret->is_strict) ||
+        !handler_read_flag(request, answer, "force", &ret->is_forced) ||
         !handler_read_flag(request, answer, "renumber", &ret->renumbers) ||
         !handler_read_if_match(request, answer, &ret->version)) {
         return false;
@@ -613,6 +642,24 @@ static bool read_arguments(
     return comment_is_good(request, answer);
 }
 
+static void apply(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    struct put_arguments a,
+    const struct origin *origin)
+{
+    if ((!a.is_forced || a.is_strict) &&
+        !passes_review(request, answer, settings, origin, &a.version)) {
+        return;
+    }
+    if (origin->rows != NULL) {
+        renumbering_apply(request, answer, origin->renumbering, a.version);
+    } else {
+        handler_answer_change(request, answer, settings_call(request, settings, a.version, origin));
+    }
+}
+
 static void put_settings(
     const struct http_request *request,
     struct http_answer *answer,
@@ -626,21 +673,13 @@ static void put_settings(
     if (judgement == NULL || !settings_level_allows(request, answer, settings) ||
         !find_origin(request, answer, &origin)) {
         /* the error is in @answer */
-    } else if (a.is_strict && origin.outdated.since > 0) {
-        refuse_outdated(answer, &origin.outdated);
     } else if (a.is_dry_run) {
         if (origin.rows == NULL || renumbering_try(request, answer, plan)) {
-            answer_forecast(request, answer, settings, &origin);
+            answer_dry_run(request, answer, settings, &origin, a.is_strict);
         }
-    } else if (origin.rows != NULL) {
-        renumbering_apply(request, answer, plan, a.version);
-    } else if (!answer_unchanged(request, answer, &settings->value, a.version)) {
-        if (a.is_strict && origin.file[0] != '\0' && a.version == UINT64_MAX) {
-            a.version =
-                origin.outdated.in_force; /* do not overwrite a change made since the check */
-        }
-        handler_answer_change(
-            request, answer, settings_call(request, settings, a.version, &origin));
+    } else if (
+        origin.rows != NULL || !answer_unchanged(request, answer, &settings->value, a.version)) {
+        apply(request, answer, settings, a, &origin);
     }
     add_judgement(answer, judgement);
     json_decref(judgement);

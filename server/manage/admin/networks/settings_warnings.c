@@ -1,6 +1,7 @@
 #include "server/manage/admin/networks/settings_warnings.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "base/strbuf.h"
 #include "server/config/settings_notes.h"
@@ -11,6 +12,7 @@
 #include "server/manage/admin/reservations/reservation_walk.h"
 #include "server/manage/admin/status/advice.h"
 #include "server/manage/admin/status/status.h"
+#include "server/manage/review/harms.h"
 #include "server/services/json/member.h"
 #include "storage/settings/names.h"
 
@@ -19,16 +21,17 @@
  * network, have a virtual IP where no node is, name a node as DDNS server, or leave added
  * reservations unmatched or without a subnet.
  * `settings edit`, `apply` and `rollback`, `settings check`, the API and the dashboard all show the
- * warnings.
+ * warnings. Those that a change brings make it harmful, except that of the DDNS server.
  */
 
 struct review {
     const struct http_request *request;
     struct http_answer *answer;
-    const struct network_map *map;  /* of the new settings */
-    const struct network_map *rows; /* see settings_warnings() */
-    json_t *warnings;               /* NULL when out of memory */
-    struct node_hosts hosts;        /* for check_nodes() */
+    const struct network_map *map;   /* of the new settings */
+    const struct network_map *rows;  /* see settings_warnings() */
+    const struct network_map *known; /* reservations that do not fit these are left out; or NULL */
+    json_t *warnings;                /* NULL when out of memory */
+    struct node_hosts hosts;         /* for check_nodes() */
 };
 
 static void add(struct review *r, const char *kind, json_t *text_take)
@@ -300,7 +303,7 @@ struct selection {
 };
 
 struct affected {
-    const struct network_map *map;
+    const struct network_map *map, *known; /* as in struct review */
     struct selection orphaned, unmatched;
 };
 
@@ -321,23 +324,35 @@ static void select_one(struct selection *s, uint64_t id, struct ip4 address)
     }
 }
 
+enum fit { FITS, FIT_ORPHANED, FIT_UNMATCHED };
+
 /* A reservation without an address needs a subnet that begins where its present one does. */
-static void check_reservation(void *data, const struct reservation_copy *copy)
+static enum fit fit_of(const struct network_map *map, const struct single_reservation *r)
 {
-    const struct single_reservation *r = &copy->single;
-    struct affected *a = data;
     bool is_by_subnet = ip4_is_any(r->value.address);
     struct ip4 address = is_by_subnet ? r->subnet.network : r->value.address;
     const struct network *network = NULL;
-    const struct subnet *subnet = network_map_subnet_of(a->map, address, &network);
+    const struct subnet *subnet = network_map_subnet_of(map, address, &network);
 
     if (r->is_ipv6_alone || r->value.is_global) {
-        return;
+        return FITS;
     }
     if (subnet == NULL || (is_by_subnet && !ip4_equal(subnet->prefix.network, address))) {
-        select_one(&a->orphaned, copy->id, r->value.address);
-    } else if (settings_note_is_unmatched(network, &r->value)) {
-        select_one(&a->unmatched, copy->id, r->value.address);
+        return FIT_ORPHANED;
+    }
+    return settings_note_is_unmatched(network, &r->value) ? FIT_UNMATCHED : FITS;
+}
+
+static void check_reservation(void *data, const struct reservation_copy *copy)
+{
+    struct affected *a = data;
+    const enum fit fit = fit_of(a->map, &copy->single);
+
+    if (fit != FITS && (a->known == NULL || fit_of(a->known, &copy->single) == FITS)) {
+        select_one(
+            fit == FIT_ORPHANED ? &a->orphaned : &a->unmatched,
+            copy->id,
+            copy->single.value.address);
     }
 }
 
@@ -359,6 +374,7 @@ static bool check_reservations(struct review *r)
     char orphaned[NAMES_SIZE], unmatched[NAMES_SIZE];
     struct affected a = {
         .map = r->map,
+        .known = r->known,
         .orphaned.names = strbuf_of(orphaned, sizeof orphaned),
         .unmatched.names = strbuf_of(unmatched, sizeof unmatched),
     };
@@ -410,7 +426,9 @@ json_t *settings_warnings(
         return NULL;
     }
 
-    struct review r = { request, answer, map, rows, json_array(), { 0 } };
+    struct review r = {
+        .request = request, .answer = answer, .map = map, .rows = rows, .warnings = json_array()
+    };
 
     if (!check_own_links(&r) || !check_nodes(&r) || !check_reservations(&r)) {
         json_decref(r.warnings);
@@ -418,4 +436,51 @@ json_t *settings_warnings(
     }
     map = network_map_free(map);
     return r.warnings;
+}
+
+static bool is_among(const json_t *warning, const json_t *warnings)
+{
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        if (json_equal(warning, json_array_get(warnings, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool settings_warnings_add_harms(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct network_map *before,
+    const struct network_map *after,
+    const struct network_map *rows,
+    json_t *harms)
+{
+    struct review had = {
+        .request = request, .answer = answer, .map = before, .warnings = json_array()
+    };
+    struct review has = { .request = request,
+                          .answer = answer,
+                          .map = after,
+                          .rows = rows != NULL ? rows : before,
+                          .known = before,
+                          .warnings = json_array() };
+    bool is_good = check_own_links(&has) && check_nodes(&has) && check_reservations(&has) &&
+                   has.warnings != NULL;
+
+    if (is_good && json_array_size(has.warnings) > 0) {
+        is_good = check_own_links(&had) && check_nodes(&had) && had.warnings != NULL;
+    }
+    for (size_t i = 0; is_good && i < json_array_size(has.warnings); i++) {
+        const json_t *warning = json_array_get(has.warnings, i);
+        const char *kind = member_text(warning, "kind");
+
+        /* Another DNS server may run on the host of a node. */
+        if (strcmp(kind, "dns-server-is-node") != 0 && !is_among(warning, had.warnings)) {
+            is_good = harms_add(harms, kind, json_incref(json_object_get(warning, "text")));
+        }
+    }
+    json_decref(had.warnings);
+    json_decref(has.warnings);
+    return is_good;
 }

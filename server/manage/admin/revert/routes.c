@@ -7,6 +7,7 @@
 #include "base/memory.h"
 #include "server/config/settings_file.h"
 #include "server/manage/admin/networks/settings.h"
+#include "server/manage/admin/networks/settings_harms.h"
 #include "server/manage/admin/revert/revert.h"
 #include "server/services/json/member.h"
 #include "storage/state/recluster.h"
@@ -138,17 +139,21 @@ static bool check_origin(struct revert *r, const struct store_image *head, bool 
     return true;
 }
 
-static void carry_out(struct revert *r, const struct store_image *head, bool is_dry_run)
+static void carry_out(
+    struct revert *r, const struct store_image *head, bool is_dry_run, bool is_forced)
 {
     const uint64_t plan = revert_hash(r);
     char saved_at[INSTANT_TEXT_MAX], comment[COMMENT_MAX];
     bool is_foreign = false;
     /* The review also refuses what would fail halfway. */
     json_t *forecast = check_origin(r, head, &is_foreign) ? review(r) : NULL;
+    json_t *harms = json_object_get(forecast, "harms");
 
     (void)instant_format(head->shown_time, saved_at);
     (void)snprintf(comment, sizeof comment, "back to the backup of %s", saved_at);
-    if (forecast != NULL && (is_dry_run || revert_apply(r, comment))) {
+    if (!is_dry_run && !is_forced && json_array_size(harms) > 0) {
+        settings_harms_refuse(r->answer, harms, NULL);
+    } else if (forecast != NULL && (is_dry_run || revert_apply(r, comment))) {
         json_t *json = json_pack(
             "{s:b, s:I, s:o, s:b, s:s, s:o, s:O}",
             "dry_run",
@@ -181,7 +186,7 @@ static void revert_to(
     struct revert r = { .request = *request, .answer = answer };
     struct store_image head;
     uint64_t plan = UINT64_MAX;
-    bool is_dry_run = false;
+    bool is_dry_run = false, is_forced = false;
 
     if (pthread_mutex_trylock(&one_at_a_time) != 0) {
         (void)refuse(&r, MHD_HTTP_CONFLICT, "another revert is under way on this node");
@@ -189,10 +194,11 @@ static void revert_to(
     }
     arena_init(&r.arena);
     if (handler_read_flag(request, answer, "dry-run", &is_dry_run) &&
+        handler_read_flag(request, answer, "force", &is_forced) &&
         handler_read_if_match(request, answer, &plan) && read_backup(&r, image, &head) &&
         read_current(&r, head.level) && revert_plan(&r)) {
         if (plan == UINT64_MAX || plan == revert_hash(&r)) {
-            carry_out(&r, &head, is_dry_run);
+            carry_out(&r, &head, is_dry_run, is_forced);
         } else {
             (void)refuse(
                 &r,

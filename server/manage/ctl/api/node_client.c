@@ -279,13 +279,44 @@ static void print_problems(const json_t *body, const char *file)
     }
 }
 
-void node_print_warnings(const json_t *body)
+static bool is_harm(const json_t *body, const json_t *warning)
 {
+    const json_t *harms = json_object_get(body, "harms");
+
+    for (size_t i = 0; i < json_array_size(harms); i++) {
+        if (json_equal(json_array_get(harms, i), warning)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Leaves out the first @n_told harms. */
+static void print_judgement(const json_t *body, size_t n_told)
+{
+    const json_t *harms = json_object_get(body, "harms");
     const json_t *warnings = json_object_get(body, "warnings");
 
-    for (size_t i = 0; i < json_array_size(warnings); i++) {
-        table_print_error("leasehold: warning: ", member_text(json_array_get(warnings, i), "text"));
+    for (size_t i = n_told; i < json_array_size(harms); i++) {
+        table_print_error("leasehold: harmful: ", member_text(json_array_get(harms, i), "text"));
     }
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        const json_t *warning = json_array_get(warnings, i);
+
+        if (!is_harm(body, warning)) {
+            table_print_error("leasehold: warning: ", member_text(warning, "text"));
+        }
+    }
+}
+
+void node_print_warnings(const json_t *body)
+{
+    print_judgement(body, 0);
+}
+
+bool node_finds_harm(const json_t *body)
+{
+    return json_array_size(json_object_get(body, "harms")) > 0;
 }
 
 /* Prints the node's error response, and returns the matching exit code. */
@@ -300,7 +331,10 @@ static int refuse(const struct node_response *answer, const char *file)
     }
     (void)snprintf(status, sizeof status, "the node answered with status %ld", answer->status);
     table_print_error("leasehold: ", detail == NULL ? status : detail);
-    node_print_warnings(answer->body);
+    print_judgement(answer->body, 1); /* the detail has the first harm */
+    if (node_finds_harm(answer->body)) {
+        (void)ctl_fail(0, "if that is what you want, add --force");
+    }
     return is_minority ? CTL_NO_MAJORITY : CTL_REFUSED;
 }
 

@@ -65,8 +65,12 @@ int node_call(
     const struct node_request *request, const char *file, struct node_response *ret_answer);
 void node_response_deinit(struct node_response *answer);
 
-/* Prints the `warnings` of a response to standard error. node_call() does so for a refusal. */
+/* Prints the `harms` and `warnings` of a response to standard error. node_call() does so for a
+ * refusal. */
 void node_print_warnings(const json_t *body);
+
+/* Returns whether the review in a response calls the change harmful. */
+bool node_finds_harm(const json_t *body);
 
 /* Like node_call(), to the node that @line selects, and with @body (may be NULL) as JSON. */
 int ctl_send(

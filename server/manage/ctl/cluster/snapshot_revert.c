@@ -88,8 +88,12 @@ static void print_plan(const struct ctl_line *line, const json_t *plan)
     print_counts("planned", plan);
 }
 
-/* Shows a dry run of @request, and writes its ETag. Returns the exit code. */
-static int review(const struct ctl_line *line, struct node_request request, char etag[ETAG_MAX])
+/* Shows a dry run of @request, and writes its ETag and its verdict. Returns the exit code. */
+static int review(
+    const struct ctl_line *line,
+    struct node_request request,
+    char etag[ETAG_MAX],
+    bool *ret_is_harmful)
 {
     struct node_response answer;
 
@@ -101,6 +105,7 @@ static int review(const struct ctl_line *line, struct node_request request, char
         return exit;
     }
     (void)snprintf(etag, ETAG_MAX, "\"%lld\"", member_number(answer.body, "plan"));
+    *ret_is_harmful = node_finds_harm(json_object_get(answer.body, "review"));
     if (!ctl_wants_json(line)) {
         print_plan(line, answer.body);
     } else if (line->values[CTL_OPTION_DRY_RUN] != NULL) {
@@ -112,7 +117,7 @@ static int review(const struct ctl_line *line, struct node_request request, char
 
 static int confirm(const struct ctl_line *line)
 {
-    if (line->values[CTL_OPTION_YES] != NULL) {
+    if (line->values[CTL_OPTION_YES] != NULL || line->values[CTL_OPTION_FORCE] != NULL) {
         return CTL_DONE;
     }
     if (!ctl_is_interactive(line)) {
@@ -133,10 +138,16 @@ static int revert(const struct ctl_line *line, struct bytes image)
     };
     struct node_response answer;
     char etag[ETAG_MAX];
-    int exit = review(line, request, etag);
+    bool is_harmful = false;
+    int exit = review(line, request, etag, &is_harmful);
 
     if (exit != CTL_DONE || line->values[CTL_OPTION_DRY_RUN] != NULL) {
         return exit;
+    }
+    /* --yes skips the question, and so is no answer to it. */
+    if (is_harmful &&
+        (line->values[CTL_OPTION_FORCE] != NULL || line->values[CTL_OPTION_YES] == NULL)) {
+        request.query = "force=yes";
     }
     request.if_match = etag;
     exit = confirm(line);

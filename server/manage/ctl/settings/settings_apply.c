@@ -146,11 +146,6 @@ static const char *format_etag(uint64_t version, char out[ETAG_MAX])
     return version == SETTINGS_ANY_VERSION ? "*" : out;
 }
 
-static bool is_refused_as_outdated(const struct ctl_line *line, const json_t *answer)
-{
-    return line->values[CTL_OPTION_STRICT] != NULL && json_object_get(answer, "undoes") != NULL;
-}
-
 bool ctl_print_review(const json_t *forecast, const char *file)
 {
     long long n_hit = member_number(forecast, "moves") + member_number(forecast, "refused") +
@@ -158,28 +153,29 @@ bool ctl_print_review(const json_t *forecast, const char *file)
     bool is_cut_off = json_array_size(json_object_get(forecast, "misplaced")) > 0;
     bool is_risky =
         member_is_true(json_array_get(json_object_get(forecast, "changes"), 0), "risky");
-    bool is_outdated = ctl_print_undone(forecast, file);
 
+    ctl_print_undone(forecast, file);
     if (is_cut_off ||
         n_hit + member_number(forecast, "until_boot") + member_number(forecast, "by_class") > 0) {
         print_forecast(forecast, "");
     }
     review_text_print(forecast);
     node_print_warnings(forecast);
-    return n_hit > UNCONFIRMED_CLIENTS_MAX || is_cut_off || is_risky || is_outdated;
+    return node_finds_harm(forecast) || n_hit > UNCONFIRMED_CLIENTS_MAX || is_risky;
 }
 
 /*
- * Shows the result of a dry run, and asks for confirmation if the effect is large. Pins @request to
- * the version that was reviewed; @etag is the buffer for that. Returns CTL_DONE to proceed, or
- * another exit code.
+ * Shows the result of a dry run, and asks for confirmation if the change is harmful or its effect
+ * is large. Pins @request to the version that was reviewed; @etag is the buffer for that. Returns
+ * CTL_DONE to proceed, or another exit code.
  */
 static int review_interactively(
     const struct ctl_line *line,
     struct node_request *request,
     const struct settings_put *put,
     FILE *answers,
-    char etag[ETAG_MAX])
+    char etag[ETAG_MAX],
+    bool *ret_is_harmful)
 {
     struct node_request ahead = *request;
     struct node_response answer;
@@ -194,8 +190,9 @@ static int review_interactively(
     }
 
     bool needs_confirmation = ctl_print_review(answer.body, put->name);
-    bool is_refused = is_refused_as_outdated(line, answer.body);
+    bool is_refused = line->values[CTL_OPTION_STRICT] != NULL && node_finds_harm(answer.body);
 
+    *ret_is_harmful = node_finds_harm(answer.body);
     node_response_deinit(&answer);
     request->if_match = format_etag(version, etag);
     return !is_refused &&
@@ -219,13 +216,13 @@ static int print_answer(
     if (ctl_wants_json(line)) {
         exit = ctl_print_json(json_incref(answer));
     } else if (line->values[CTL_OPTION_DRY_RUN] != NULL) {
-        (void)ctl_print_undone(answer, file);
+        ctl_print_undone(answer, file);
         print_forecast(answer, "nothing is changed; ");
         review_text_print(answer);
     } else {
         print_applied(line, answer);
     }
-    return is_refused_as_outdated(line, answer) ? CTL_REFUSED : exit;
+    return line->values[CTL_OPTION_STRICT] != NULL && node_finds_harm(answer) ? CTL_REFUSED : exit;
 }
 
 int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put)
@@ -236,6 +233,7 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
     const char *comment = given != NULL ? given : put->comment;
     bool is_dry = line->values[CTL_OPTION_DRY_RUN] != NULL;
     bool is_strict = line->values[CTL_OPTION_STRICT] != NULL && !is_dry;
+    bool is_forced = line->values[CTL_OPTION_FORCE] != NULL;
     struct node_response answer;
     struct node_request request = {
         .socket = ctl_socket(line),
@@ -255,14 +253,18 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
 
     print_notes(put->text, put->name);
 
-    bool may_prompt = !is_dry && line->values[CTL_OPTION_YES] == NULL;
+    bool may_prompt = !is_dry && !is_forced && line->values[CTL_OPTION_YES] == NULL;
     bool is_piped = strcmp(put->name, "-") == 0;
     FILE *answers = may_prompt ? open_answers(line, is_piped) : NULL;
     bool is_reviewed = answers != NULL;
-    int exit = is_reviewed ? review_interactively(line, &request, put, answers, etag) : CTL_DONE;
+    int exit = is_reviewed ? review_interactively(line, &request, put, answers, etag, &is_forced)
+                           : CTL_DONE;
 
     if (answers != NULL && is_piped) {
         (void)fclose(answers);
+    }
+    if (is_forced && !is_dry) {
+        (void)url_add_parameter(query, sizeof query, "force", "yes"); /* or the node refuses */
     }
     exit = exit == CTL_DONE ? node_call(&request, put->name, &answer) : exit;
     if (exit == CTL_DONE) {

@@ -75,7 +75,7 @@ static void print_changes(FILE *to, const json_t *undoes)
     }
 }
 
-bool ctl_print_undone(const json_t *forecast, const char *file)
+void ctl_print_undone(const json_t *forecast, const char *file)
 {
     const json_t *undoes = json_object_get(forecast, "undoes");
 
@@ -85,7 +85,6 @@ bool ctl_print_undone(const json_t *forecast, const char *file)
         print_changes(stdout, undoes);
         (void)puts("to keep them, make your change with leasehold settings edit");
     }
-    return undoes != NULL;
 }
 
 void ctl_warn_of_undone(const json_t *answer, const char *file, bool with_changes)
@@ -102,9 +101,8 @@ void ctl_warn_of_undone(const json_t *answer, const char *file, bool with_change
     }
     (void)ctl_fail(
         0,
-        "to get the changes back: leasehold settings rollback %lld%s",
-        member_number(answer, "version") - 1,
-        with_changes ? "; --strict refuses an outdated file" : "");
+        "to get the changes back: leasehold settings rollback %lld",
+        member_number(answer, "version") - 1);
 }
 
 void ctl_print_file_notes(const json_t *status)

@@ -15,8 +15,8 @@ enum { CTL_FILE_NAME_MAX = 360 };
 const char *ctl_name_file(
     const struct ctl_line *line, const char *path, char out[CTL_FILE_NAME_MAX]);
 
-/* Prints what @file would undo, from the dry run's response @forecast. Returns false if nothing. */
-bool ctl_print_undone(const json_t *forecast, const char *file);
+/* Prints what @file would undo, from the dry run's response @forecast. */
+void ctl_print_undone(const json_t *forecast, const char *file);
 
 /* Warns if the response @answer reports that @file has undone changes, and prints the rollback. */
 void ctl_warn_of_undone(const json_t *answer, const char *file, bool with_changes);

@@ -12,10 +12,13 @@
 #include "server/manage/ctl/init/init_answers.h"
 #include "server/manage/ctl/init/init_notify.h"
 #include "server/manage/ctl/init/init_pair.h"
+#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/settings/settings.h"
 #include "server/manage/ctl/setup/founding.h"
 #include "server/manage/ctl/setup/review_terminal.h"
 #include "server/manage/ctl/setup/self.h"
 #include "server/manage/ctl/setup/switch_over.h"
+#include "server/services/json/member.h"
 
 /* `leasehold setup`: what the set-up page does for a new cluster, in one command. Each part skips
  * what is done, so the command can be repeated. */
@@ -209,6 +212,28 @@ static bool has_lease_file(const struct old_files *files)
     return false;
 }
 
+/* A script is not asked: the node refuses it. */
+static int ask_about_harm(const struct ctl_line *line, struct switch_over *order)
+{
+    if (order->accepts_harm || !ctl_is_interactive(line)) {
+        return CTL_DONE;
+    }
+
+    json_t *harms = switch_over_find_harms(order->settings);
+    int exit = CTL_DONE;
+
+    for (size_t i = 0; i < json_array_size(harms); i++) {
+        table_print_error("leasehold: harmful: ", member_text(json_array_get(harms, i), "text"));
+    }
+    if (json_array_size(harms) > 0) {
+        order->accepts_harm = ctl_confirm(stdin, "start with these settings?", false);
+        exit = order->accepts_harm ? CTL_DONE
+                                   : ctl_fail(CTL_REFUSED, "the cluster has no settings yet");
+    }
+    json_decref(harms);
+    return exit;
+}
+
 int ctl_setup(const struct ctl_line *line)
 {
     struct old_files files;
@@ -229,11 +254,13 @@ int ctl_setup(const struct ctl_line *line)
         .files = &files,
         .comment = "set up by a command",
         .is_forced = line->values[CTL_OPTION_FORCE] != NULL,
+        .accepts_harm = line->values[CTL_OPTION_FORCE] != NULL,
     };
 
     exit = exit == CTL_DONE ? become_node(line, own) : exit;
     exit = exit == CTL_DONE ? add_receiver(line) : exit;
     exit = exit == CTL_DONE ? add_account(line) : exit;
+    exit = exit == CTL_DONE ? ask_about_harm(line, &order) : exit;
     exit = exit == CTL_DONE ? switch_over_run(&order) : exit;
     if (exit == CTL_DONE && has_lease_file(&files)) {
         (void)puts(

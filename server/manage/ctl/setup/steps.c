@@ -315,10 +315,20 @@ static int start(struct step *s)
         .files = &s->files,
         .comment = "the first settings",
         .is_forced = is_forced(s),
+        .accepts_harm = member_is_true(s->order, "accepts_harm"),
     };
+    json_t *harms = NULL;
     int exit = old_files_recognise(&s->files, NULL);
 
     exit = exit == CTL_DONE ? old_files_check(&s->files) : exit;
+    if (exit == CTL_DONE && !order.accepts_harm) {
+        harms = switch_over_find_harms(order.settings);
+    }
+    if (json_array_size(harms) > 0) {
+        put(s, "harms", harms); /* the page asks, and starts again */
+        return CTL_DONE;
+    }
+    json_decref(harms);
     exit = exit == CTL_DONE ? switch_over_run(&order) : exit;
     put(s, "whole", json_boolean(order.is_whole));
     return exit;

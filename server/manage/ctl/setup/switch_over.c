@@ -225,6 +225,9 @@ static int put_settings(const struct switch_over *s, json_int_t version)
 
     (void)snprintf(etag, sizeof etag, "\"%lld\"", version);
     (void)url_add_parameter(query, sizeof query, "comment", s->comment);
+    if (s->accepts_harm) {
+        (void)url_add_parameter(query, sizeof query, "force", "yes");
+    }
 
     const int exit = node_call(&request, SWITCH_OVER_SETTINGS, &answer);
 
@@ -233,6 +236,29 @@ static int put_settings(const struct switch_over *s, json_int_t version)
         node_response_deinit(&answer);
     }
     return exit;
+}
+
+json_t *switch_over_find_harms(const char *settings)
+{
+    struct node_response answer;
+    const struct node_request request = {
+        .socket = NODE_FILE_SOCKET,
+        .route = REQUEST(put_settings),
+        .query = "dry-run=yes",
+        .body = bytes_of_text(settings),
+        .type = "application/yaml",
+        .if_match = "*",
+        .is_quiet = true,
+    };
+
+    if (node_call(&request, SWITCH_OVER_SETTINGS, &answer) != CTL_DONE) {
+        return NULL;
+    }
+
+    json_t *harms = json_incref(json_object_get(answer.body, "harms"));
+
+    node_response_deinit(&answer);
+    return harms;
 }
 
 int switch_over_check_due(json_int_t *ret_settings_version)

@@ -16,6 +16,7 @@ struct switch_over {
     const struct old_files *files;
     const char *comment; /* of the settings */
     bool is_forced;      /* although another DHCP server answers */
+    bool accepts_harm;   /* the owner wants these settings although the node calls them harmful */
     bool is_whole;       /* out: no lease was refused */
 };
 
@@ -26,6 +27,10 @@ json_t *switch_over_find_servers(const char *settings);
 /* Returns the first of this host's @n @links that is in @network, or NULL. */
 const struct host_link *switch_over_find_link(
     const struct network *network, const struct host_link *links, unsigned n);
+
+/* Returns a new array with the harms that the node finds in @settings. Returns NULL if it cannot
+ * tell; switch_over_run() then reports why. */
+json_t *switch_over_find_harms(const char *settings);
 
 /* The rest print any error, and return the exit code. */
 

@@ -1,0 +1,109 @@
+#include "server/manage/admin/networks/settings_harms.h"
+
+#include "server/manage/admin/common/change.h"
+#include "server/manage/admin/networks/settings_warnings.h"
+#include "server/manage/review/harms.h"
+#include "server/services/json/member.h"
+
+struct evaluation {
+    struct link_forecast *links;
+    struct harms_census census;
+};
+
+static enum forecast_fate evaluate(
+    void *data,
+    const struct forecast_context *context,
+    const struct lease *lease,
+    struct ip4 *ret_to)
+{
+    return link_forecast_impact(((struct evaluation *)data)->links, context, lease, ret_to);
+}
+
+/* The forecast also calls a client dropped that is blocked already. */
+static void observe(
+    void *data,
+    const struct forecast_context *context,
+    const struct lease *lease,
+    enum forecast_fate fate)
+{
+    struct forecast_context now = *context;
+    struct ip4 to = IP4_ANY;
+
+    now.map = context->before;
+    if (fate != FORECAST_DROPPED || evaluate(data, &now, lease, &to) != FORECAST_DROPPED) {
+        harms_census_add(&((struct evaluation *)data)->census, context, lease, fate);
+    }
+}
+
+static bool add_outdated(json_t *harms, const struct outdated *outdated)
+{
+    return outdated->since == 0 ||
+           harms_add(
+               harms,
+               "file-outdated",
+               json_sprintf(
+                   "the file is outdated, and would undo changes that were made elsewhere, from "
+                   "version %llu on; `leasehold settings edit` keeps them",
+                   (unsigned long long)outdated->since));
+}
+
+bool settings_trial_run(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct forecast_change change,
+    const struct outdated *outdated,
+    struct settings_trial *ret_trial)
+{
+    struct forecast *f = &ret_trial->forecast;
+    struct evaluation e = { .links = &ret_trial->links };
+    char detail[CALL_DETAIL_MAX] = "";
+
+    *ret_trial = (struct settings_trial){ .harms = json_array() };
+    arena_init(&f->arena);
+    change.observe = observe;
+    if (!link_forecast_init(request, answer, e.links)) {
+        return false;
+    }
+
+    const int r = forecast_run_change(request->database, change, evaluate, &e, f);
+    json_t *harms = ret_trial->harms;
+
+    if (r == FORECAST_CONFLICT) {
+        const uint64_t id = change_explain_conflict(f->map, operator_reservations(f->kept), detail);
+
+        http_problem(answer, MHD_HTTP_CONFLICT, detail, change_obstacle_json(id));
+    } else if (r != 0) {
+        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+    }
+
+    const bool is_done =
+        r == 0 && add_outdated(harms, outdated) && harms_of_settings(harms, f->kept, f->map) &&
+        settings_warnings_add_harms(request, answer, f->kept, f->map, change.rows, harms) &&
+        harms_of_clients(harms, f, &e.census);
+
+    harms_census_deinit(&e.census);
+    return is_done;
+}
+
+void settings_trial_deinit(struct settings_trial *t)
+{
+    json_decref(t->harms);
+    forecast_deinit(&t->forecast);
+    link_forecast_deinit(&t->links);
+}
+
+void settings_harms_refuse(struct http_answer *answer, json_t *harms, json_t *undoes)
+{
+    json_t *detail = json_sprintf(
+        "nothing is changed, because this is harmful: %s",
+        member_text(json_array_get(harms, 0), "text"));
+
+    if (detail != NULL) {
+        http_problem(
+            answer,
+            MHD_HTTP_CONFLICT,
+            json_string_value(detail),
+            json_pack("{s:O, s:O*}", "harms", harms, "undoes", undoes));
+    }
+    json_decref(detail);
+}
