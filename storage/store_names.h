@@ -60,6 +60,9 @@ struct name_probe {
     /* If true, the holders belong to the same host, and each silent one loses the name. Otherwise
      * the name moves only if all are silent. */
     bool is_own;
+    /* Nothing but the name connects the client to the holders, so an unanswered ping is no reason
+     * to move it. Such holders are in the client's network. */
+    bool is_unrelated;
     bool is_renewal; /* the client already had the lease and requested this name */
     unsigned n_holders;
     struct ip holders[NAME_ADDRESSES_MAX];

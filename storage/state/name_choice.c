@@ -434,6 +434,23 @@ static uint8_t stand_in_of(const struct store *s, const struct name_probe *probe
     return (uint8_t)i;
 }
 
+/* Sets `is_unrelated`. Returns false if no probe can give @c the name of these holders. */
+static bool judge_holders(const struct name_candidate *c, struct name_probe *probe)
+{
+    const struct network *network = names_network_of(c->s->map, c->address);
+    bool is_in_network = true;
+    struct name_lease l;
+
+    for (const struct ip *at = probe->holders; at < probe->holders + probe->n_holders; at++) {
+        if (name_lease_find(c->s, *at, &l) && name_leases_are_related(c->s, &c->lease, &l)) {
+            return true;
+        }
+        is_in_network = is_in_network && names_network_of(c->s->map, *at) == network;
+    }
+    probe->is_unrelated = true;
+    return is_in_network;
+}
+
 static bool make_probe(
     const struct store *s, const struct pending_probe *pending, struct name_probe *probe)
 {
@@ -469,7 +486,8 @@ static bool make_probe(
         }
     }
     return probe->n_holders > 0 &&
-           (pending->is_own || (probe->n_holders == n && name_candidate_is_allowed(&c, label)));
+           (pending->is_own || (probe->n_holders == n && name_candidate_is_allowed(&c, label) &&
+                                judge_holders(&c, probe)));
 }
 
 struct take_name_command name_probe_command(

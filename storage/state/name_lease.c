@@ -201,6 +201,19 @@ bool name_leases_share_host(const struct name_lease *a, const struct name_lease 
             share(x.ids[ID_KIND_HARDWARE], y.ids[ID_KIND_HARDWARE]));
 }
 
+bool name_leases_are_related(
+    const struct store *s, const struct name_lease *a, const struct name_lease *b)
+{
+    const struct client_identity x = name_lease_client(a, false);
+    const struct client_identity y = name_lease_client(b, false);
+    const struct reservation *r = find_reservation(s, a, a->address, true);
+
+    return share(x.ids[ID_KIND_HARDWARE], y.ids[ID_KIND_HARDWARE]) ||
+           share(x.ids[ID_KIND_CLIENT_KEY], y.ids[ID_KIND_CLIENT_KEY]) ||
+           share(name_duid_of(&x), name_duid_of(&y)) ||
+           (r != NULL && r == find_reservation(s, b, b->address, true));
+}
+
 static bool have_other_macs(const struct name_lease *a, const struct name_lease *b)
 {
     const struct bytes x = name_lease_client(a, false).ids[ID_KIND_HARDWARE];

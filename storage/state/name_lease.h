@@ -45,6 +45,11 @@ bool name_lease_is_displaced(const struct store *s, const struct name_lease *l);
  * families and have the same MAC address. */
 bool name_leases_share_host(const struct name_lease *a, const struct name_lease *b);
 
+/* Returns true if the leases have a MAC address, client identifier, DUID or reservation in common.
+ * The reservation may be that of a switch port. */
+bool name_leases_are_related(
+    const struct store *s, const struct name_lease *a, const struct name_lease *b);
+
 /* Returns true if two leases of one host are on different interfaces, judging by their network, MAC
  * address and IAID. */
 bool name_leases_are_apart(

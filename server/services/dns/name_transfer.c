@@ -151,12 +151,14 @@ static void on_probed(struct probe *p, const struct probe_result *found)
 {
     struct inquiry *s = p->data;
     size_t i = (size_t)(p - s->probes);
+    const bool is_ping = p->kind == PROBE_ICMP || p->kind == PROBE_ICMP6;
 
     s->all->n_probing--;
     if (found->is_in_use) {
         s->found[i] = PRESENCE_ANSWERS;
         trust(s->all, probed_address(s, i));
-    } else if (!found->was_cut && !found->is_inconclusive) {
+    } else if (
+        !found->was_cut && !found->is_inconclusive && !(is_ping && s->conflict.is_unrelated)) {
         s->found[i] = PRESENCE_SILENT;
     }
     if (--s->n_probing == 0 && !(conclude(s) && propose(s))) {

@@ -10,7 +10,8 @@
  * or from the identifier of an earlier start to the present one.
  *
  * When a new or renewed lease wants a name that is taken, the leader probes the addresses that hold
- * the name. If they do not answer, it proposes a TakeName command.
+ * the name. If they do not answer, it proposes a TakeName command. Many hosts drop pings, so
+ * between unrelated clients only the silence to ARP or Neighbor Discovery counts.
  *
  * Renewals recur, so two rules limit the transfers that they trigger. First, a name's holder is
  * probed at a limited rate. Second, a client that renews after it has lost a name may be one that

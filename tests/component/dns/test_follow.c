@@ -8,17 +8,18 @@
 /* A DNS name follows its client to another address: the leader's probes, with a real store and a
  * mock network. */
 
-#define CABLE  "10.1.0.10"
-#define WIFI   "10.1.0.11"
-#define CABLE6 "2001:db8:1::a"
-#define WIFI6  "2001:db8:1::b"
+#define CABLE     "10.1.0.10"
+#define WIFI      "10.1.0.11"
+#define ELSEWHERE "10.2.0.11"
+#define CABLE6    "2001:db8:1::a"
+#define WIFI6     "2001:db8:1::b"
 
 enum { ARRIVES = true, RENEWS = false };
 
 static struct {
     struct name_transfer *follow;
     const char *answering[4];
-    bool has_no_ipv6, shares_duid, shares_mac;
+    bool has_no_ipv6, shares_duid, shares_mac, shares_id, is_behind_relay;
     unsigned n_probes, n_waiting;
     struct probe *waiting[2 * NAME_TRANSFER_PROBES_MAX];
     bool answers[2 * NAME_TRANSFER_PROBES_MAX];
@@ -56,6 +57,11 @@ static bool probe(void *data, struct ip address, struct probe *p)
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(net.answering) && net.answering[i] != NULL; i++) {
         answers |= ip_equal(ip(net.answering[i]), address);
+    }
+    if (net.is_behind_relay) {
+        p->kind = ip_is6(address) ? PROBE_ICMP6 : PROBE_ICMP;
+    } else {
+        p->kind = ip_is6(address) ? PROBE_ND : PROBE_ARP;
     }
     net.n_probes++;
     net.answers[net.n_waiting] = answers;
@@ -118,7 +124,7 @@ static void bind_only(uint8_t number, const char *address, bool is_arriving)
         .is_arriving = is_arriving,
     };
 
-    c.bind.client_key = bytes_of(key, sizeof key);
+    c.bind.client_key = net.shares_id ? bytes_of_text("anna") : bytes_of(key, sizeof key);
     c.bind.lease = item.lease;
     c.bind.hold = item.hold;
     c.bind.is_arriving = is_arriving;
@@ -176,11 +182,11 @@ static void dock(const char *cable, const char *wifi)
 TEST(a_name_leaves_a_dead_address_at_the_next_renewal_of_the_other_interface)
 {
     static const char *const pairs[][2] = {
-        { CABLE,  WIFI        },
-        { CABLE6, WIFI6       },
-        { CABLE,  WIFI6       },
-        { CABLE6, WIFI        },
-        { CABLE,  "10.2.0.10" },
+        { CABLE,  WIFI      },
+        { CABLE6, WIFI6     },
+        { CABLE,  WIFI6     },
+        { CABLE6, WIFI      },
+        { CABLE,  ELSEWHERE },
     };
 
     for (unsigned i = 0; i < 2 * ARRAY_LENGTH(pairs); i++) {
@@ -188,6 +194,7 @@ TEST(a_name_leaves_a_dead_address_at_the_next_renewal_of_the_other_interface)
         const char *wifi = pairs[i / 2][1];
 
         begin(LEVEL_HIGHEST, i % 2 != 0);
+        net.shares_id = !net.shares_duid && strcmp(wifi, ELSEWHERE) == 0;
         dock(cable, wifi);
         bind_to(2, wifi, RENEWS);
         assert_non_null(
@@ -270,6 +277,39 @@ TEST(a_name_moves_once_between_live_machines_that_answer_no_probe)
             named_query("SELECT count(*) FROM events WHERE kind = 'name-moved'"),
             i == 1 ? "2" : "1");
     }
+}
+
+TEST(an_unanswered_ping_moves_no_name_to_an_unrelated_client)
+{
+    for (unsigned is_ipv6 = 0; is_ipv6 < 2; is_ipv6++) {
+        begin(LEVEL_HIGHEST, false);
+        net.is_behind_relay = true;
+        bind_to(1, is_ipv6 ? CABLE6 : CABLE, ARRIVES);
+        bind_to(2, is_ipv6 ? WIFI6 : WIFI, ARRIVES);
+        expect(is_ipv6 ? CABLE6 : CABLE);
+    }
+}
+
+TEST(an_unanswered_ping_moves_a_name_within_one_host)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        begin(LEVEL_HIGHEST, i == 0);
+        net.shares_mac = i == 1;
+        net.shares_id = i == 2;
+        net.is_behind_relay = true;
+        bind_to(1, CABLE, ARRIVES);
+        bind_to(2, ELSEWHERE, ARRIVES);
+        expect(ELSEWHERE);
+    }
+}
+
+TEST(an_unrelated_client_in_another_network_takes_no_name)
+{
+    begin(LEVEL_HIGHEST, false);
+    bind_to(1, CABLE, ARRIVES);
+    bind_to(2, ELSEWHERE, ARRIVES);
+    expect(CABLE);
+    assert_int_equal(net.n_probes, 0);
 }
 
 TEST(a_name_goes_back_to_a_client_that_answers_again)
@@ -422,6 +462,9 @@ int main(void)
         CASE(a_holder_that_answers_in_ipv6_alone_keeps_its_name),
         CASE(at_level_4_ipv6_goes_with_ipv4_so_a_machines_own_network_is_not_probed),
         CASE(a_name_moves_once_between_live_machines_that_answer_no_probe),
+        CASE(an_unanswered_ping_moves_no_name_to_an_unrelated_client),
+        CASE(an_unanswered_ping_moves_a_name_within_one_host),
+        CASE(an_unrelated_client_in_another_network_takes_no_name),
         CASE(a_name_goes_back_to_a_client_that_answers_again),
         CASE(renewals_probe_a_holder_at_a_limited_rate_and_one_interface_not_at_all),
         CASE(a_name_leads_only_to_the_last_of_several_quick_starts),

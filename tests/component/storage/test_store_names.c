@@ -254,7 +254,7 @@ TEST(a_name_follows_when_its_holder_is_silent)
     named_settings();
     (void)named_get(1, LAN + 10, "anna");
     assert_false(store_next_name_probe(named.store, &cursor, &look));
-    (void)named_get(2, WIFI + 10, "anna");
+    (void)named_get(2, LAN + 11, "anna");
     assert_true(store_next_name_probe(named.store, &cursor, &look));
     assert_true(!look.is_own && look.n_holders == 1 && ip_as4(look.holders[0]).value == LAN + 10);
     named.s++;
@@ -263,10 +263,10 @@ TEST(a_name_follows_when_its_holder_is_silent)
     assert_int_equal(take(&look, named_now()), OUTCOME_DONE);
     assert_int_equal(take(&look, named_now()), OUTCOME_STALE);
     named_settings();
-    assert_string_equal(named_all(), "anna 10.2.0.10");
+    assert_string_equal(named_all(), "anna 10.1.0.11");
     assert_string_equal(
         named_query("SELECT fields FROM events WHERE kind = 'name-moved'"),
-        "name=anna.office.example address=10.2.0.10 from=10.1.0.10");
+        "name=anna.office.example address=10.1.0.11 from=10.1.0.10");
     assert_string_equal(named_get(1, LAN + 10, NULL), "anna-2");
     assert_true(store_next_name_probe(named.store, &cursor, &look));
 }
