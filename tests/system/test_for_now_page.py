@@ -96,12 +96,14 @@ def move_printer(owner, address):
     owner.sees("The reservation is changed.")
 
 
-def replace_printer(owner, address):
+def replace_printer(owner, node, address):
     owner.go(f"machine/{PRINTER}")
     owner.click("Change")
     owner.field("MAC").send_keys(Keys.CONTROL, "a", Keys.NULL, "02:00:00:00:05:02")
+    owner.field("The old device is gone, so free its address at once").click()
     owner.click("Change")
-    owner.sees(f"Client {PRINTER} still has a lease of {address}; disconnect or restart it")
+    owner.sees("The reservation is changed.")
+    assert not node.sql(f"select 1 from leases where address = '{address}' and state = 'bound'")
 
 
 def fill_pool_a_day_later(lab, wire, desk):
@@ -152,5 +154,5 @@ def test_one_button_and_a_return_after_a_day():
                 assert_whole(lab)
             owner.open(gw_b, "home")
             owner.sign_in("admin", PASSWORD)
-            replace_printer(owner, address)
+            replace_printer(owner, gw_b, address)
         no_crash(lab)

@@ -1,5 +1,6 @@
 """Probes find every host that answers, also in a rush behind a relay. One that answers for every address is not believed."""
 import contextlib
+import json
 
 import pytest
 from conftest import serving
@@ -36,6 +37,23 @@ def test_a_gateway_that_answers_every_ping_is_not_believed(cluster, router):
         assert counted(cluster, "probes_impossible") >= impossible + 20
     finally:
         router.answer_pings(SUBNET, how="del")
+
+
+def test_a_replaced_host_that_drops_pings_keeps_its_address_until_it_is_declared_gone(cluster, router):
+    node, reserved = cluster.nodes[1], "10.1.15.20"
+
+    def address_of(client):
+        return router.rush([client], 25)[0].address
+    node.ctl("reservation", "add", reserved, "--hw-address", "02:79:00:00:40:01")
+    assert address_of(0x4001) == reserved
+    change = "reservation", "set", reserved, "--hw-address", "02:79:00:00:40:02", "--json"
+    assert "02:79:00:00:40:01 still has a lease" in json.loads(node.ctl(*change))["note"]
+    assert address_of(0x4002) != reserved
+    assert "note" not in json.loads(node.ctl(*change, "--old-device-gone"))
+    assert address_of(0x4002) == reserved
+    node.ctl(*change, "--old-device-gone")
+    assert node.sql(f"select state from leases where address = '{reserved}'") == [("bound",)]
+    node.ctl("reservation", "remove", reserved)
 
 
 def test_proxy_arp_is_not_believed_but_a_host_beside_it_is(cluster):

@@ -97,6 +97,8 @@ def test_a_change_names_the_running_lease_whose_address_it_takes(lab, cable):
     assert "fd77::112" in old.obtain(ia_na(1)).addresses
     assert "lease" not in change(old.duid.hex(":"))
     assert f"client {old.hw_address} still has a lease of 2001:db8:77::112" in change("000402")
+    lab.nodes[1].ctl("reservation", "set", "fd77::112", "--duid", "000402", "--old-device-gone")
+    becomes(lab, "select count(*) from leases6 where address like '%::112' and state = 'bound'", [(0,)])
     lab.nodes[1].ctl("reservation", "remove", "fd77::112")
 
 

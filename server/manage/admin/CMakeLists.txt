@@ -186,6 +186,7 @@ add_library(admin STATIC
   reservations/change_set.c
   reservations/class_unblock.c
   reservations/make_static.c
+  reservations/old_device.c
   reservations/reservation_export.c
   reservations/reservation_import.c
   reservations/reservation_import_csv.c

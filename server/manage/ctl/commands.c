@@ -239,7 +239,7 @@ const struct ctl_command ctl_commands[] = {
                 "changes it at the same time, one of the two changes is refused.\n\n"
                 "A reservation of the settings is changed in their text, as a new version. If "
                 "they are kept in a file, change it there, or add --edit-settings.",
-        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS)),
+        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS), OPT(OLD_DEVICE_GONE)),
         .run = ctl_reservation_set,
     },
     {

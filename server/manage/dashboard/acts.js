@@ -83,8 +83,9 @@ async function add(words) {
 const fetched = (r) => send("GET", `reservations/${r.id}`);
 
 // Replaces a reservation, as it was fetched, or removes it. Returns its new id, and how to undo that.
-async function replace({ id, version, origin, reservation: before }, words) {
-  const path = `reservations/${id}`, done = await sendEdit(words ? "PUT" : "DELETE", path, words, ifMatch(version));
+async function replace({ id, version, origin, reservation: before }, words, isOldGone = false) {
+  const path = `reservations/${id}`, query = isOldGone ? "?old-device-gone=yes" : "";
+  const done = await sendEdit(words ? "PUT" : "DELETE", path + query, words, ifMatch(version));
   if (origin === "command" && done.settings_version) { // a second MAC has moved it there, so the former settings lack it
     return { id: done.id, note: done.note, undo: () => sendEdit("PUT", `reservations/${done.id}`, before, ifMatch(done.version)) };
   }
@@ -107,17 +108,24 @@ export function reserve(address = "", mac = "", { subnet, title = `Reserve ${add
   if (address || showsOwn) document.querySelector(showsOwn ? "[name=routers]" : "[name=hw-address]").focus();
 }
 
+const IDENTIFIERS = ["hw-address", "client-id", "duid"];
+
 // A reservation that goes to another client takes the page along.
 async function askToChange(r, m) {
   const now = await fetched(r), before = now.reservation, page = to("machine", ...where().rest);
-  propose({ title: "Change the reservation", verb: "Change", says: ["The client gets the new values when it renews."], fields: fieldsOf(before),
+  const gone = field("The old device is gone, so free its address at once", { name: "gone", type: "checkbox" });
+  propose({ title: "Change the reservation", verb: "Change", says: ["The client gets the new values when it renews."], fields: [fieldsOf(before), gone],
     act: mindingFile(async (values) => {
-      const words = wordsOf(before, values, r.subnet ?? subnetOf(m)), { id, note, undo } = await replace(now, words);
-      const hasLeft = !m.seen_at || ["hw-address", "client-id", "duid"].some((key) => `${words[key]}` !== `${before[key]}`);
+      const words = wordsOf(before, values, r.subnet ?? subnetOf(m)), { id, note, undo } = await replace(now, words, values.gone);
+      const hasLeft = !m.seen_at || IDENTIFIERS.some((key) => `${words[key]}` !== `${before[key]}`);
       if (hasLeft) keep(to("machine", id));
       return { told: ["The reservation is changed.", note && ` ${sentence(note)}`],
         undo: async () => { await undo(); if (hasLeft && where().rest[0] === id) keep(page); } };
     }) });
+  gone.hidden = true;
+  gone.closest("form").addEventListener("input", ({ target }) => {
+    if (m.online && IDENTIFIERS.includes(target.name)) gone.hidden = false;
+  });
 }
 
 export const reservationActs = (r, m) => (!mayEdit(r) ? onlyAdmin("change this reservation") : [

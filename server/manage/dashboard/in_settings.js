@@ -20,8 +20,10 @@ export const onlyAdmin = (verb) => may("operate") && !may("admin")
   && h("small", {}, `Only an administrator can ${verb}.`);
 
 /** @type {(method: string, path: string, body?: object, headers?: object) => Promise<any>} */
-export const sendEdit = (method, path, body, headers) =>
-  ask(`/v1/${path}${mayOutdateFile ? "?edit-settings=yes" : ""}`, { method, body, headers });
+export const sendEdit = (method, path, body, headers) => {
+  const query = mayOutdateFile ? `${path.includes("?") ? "&" : "?"}edit-settings=yes` : "";
+  return ask(`/v1/${path}${query}`, { method, body, headers });
+};
 
 /**
  * Wraps an action that calls sendEdit(), so that it asks before it outdates a file.

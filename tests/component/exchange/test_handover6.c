@@ -304,6 +304,16 @@ TEST(rule_125_behind_a_relay_a_ping_decides)
     assert_int_equal(holder_of(PREFIX), 21);
 }
 
+TEST(rule_125_behind_a_relay_a_replaced_device_keeps_its_lease_while_that_runs)
+{
+    site6_apply(&node, RESERVED(BY_DUID));
+    (void)later(MSG6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+    site6_apply(&node, RESERVED("duid: '000200000009000002'"));
+    assert_string_not_equal(later(MSG6(REQUEST, 2, ON_LINE, .pd = ""), NULL).prefix, PREFIX);
+    assert_told("may be running behind its relay");
+    assert_int_equal(holder_of(PREFIX), 11);
+}
+
 TEST(rule_125_two_routers_that_drop_pings_do_not_take_turns)
 {
     site6_apply(&node, RESERVED(BY_LINE));
@@ -425,6 +435,7 @@ int main(void)
         CASE(rule_152_at_its_limit_a_mac_address_gets_its_last_lease_when_the_holder_is_gone),
         CASE(many_handovers_wait_for_capacity_and_get_no_other_address),
         CASE(rule_125_behind_a_relay_a_ping_decides),
+        CASE(rule_125_behind_a_relay_a_replaced_device_keeps_its_lease_while_that_runs),
         CASE(rule_125_two_routers_that_drop_pings_do_not_take_turns),
         CASE(rule_125_without_pings_a_line_follows_the_router_that_renews),
         CASE(rule_125_without_pings_only_the_renewal_of_an_interim_lease_takes_over),

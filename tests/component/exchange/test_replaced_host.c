@@ -109,6 +109,39 @@ TEST(a_host_that_answers_keeps_its_lease)
     assert_int_equal(machine_renew(DIRECTOR, "", reserved), MESSAGE_NAK);
 }
 
+/* Returns what the new host is offered behind a relay, where nobody answers a ping. */
+static struct ip4 offered_behind_relay(void)
+{
+    const struct client_message msg = { .type = MESSAGE_DISCOVER,
+                                        .client = NEW,
+                                        .giaddr = lan_address(1, 254) };
+
+    one_node_wait(&node, 5000);
+    (void)tend(ALL_VOUCH);
+    (void)client_send(&node, msg);
+    one_node_probed(&node, NULL);
+    assert_int_equal(message_type(client_last_reply(&node)), MESSAGE_OFFER);
+    return client_last_reply(&node)->header.yiaddr;
+}
+
+TEST(behind_a_relay_the_new_host_waits_for_the_end_of_the_lease)
+{
+    start_old();
+    site6_apply(&node, FOR_NEW(SERVE));
+    assert_int_not_equal(offered_behind_relay().value, reserved.value);
+    one_node_wait(&node, 2 * HOUR_MS);
+    assert_int_equal(offered_behind_relay().value, reserved.value);
+}
+
+TEST(behind_a_relay_the_new_host_follows_when_the_old_one_was_refused)
+{
+    start_old();
+    site6_apply(&node, FOR_NEW(SERVE));
+    assert_int_equal(machine_renew(DIRECTOR, "", reserved), MESSAGE_NAK);
+    assert_int_not_equal(obtain(DIRECTOR).value, reserved.value);
+    assert_int_equal(offered_behind_relay().value, reserved.value);
+}
+
 TEST(a_node_that_is_away_may_still_serve_the_old_host)
 {
     start_old();
@@ -258,6 +291,8 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, exchange_case_teardown)
         CASE(the_new_host_takes_over_from_a_silent_one),
         CASE(a_host_that_answers_keeps_its_lease),
+        CASE(behind_a_relay_the_new_host_waits_for_the_end_of_the_lease),
+        CASE(behind_a_relay_the_new_host_follows_when_the_old_one_was_refused),
         CASE(a_node_that_is_away_may_still_serve_the_old_host),
         CASE(without_marks_the_handover_waits_for_every_server),
         CASE(a_command_replaces_a_reserved_host_but_no_other_client),

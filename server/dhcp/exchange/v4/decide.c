@@ -7,6 +7,7 @@
 #include "server/dhcp/exchange/v4/parts.h"
 #include "server/dhcp/policy/v4/client_classes.h"
 #include "server/dhcp/policy/v4/no_address.h"
+#include "server/dhcp/policy/v4/probe.h"
 #include "server/dhcp/policy/v4/stand_in4.h"
 #include "storage/lease/limit.h"
 #include "storage/state/lineage.h"
@@ -33,13 +34,19 @@ static bool is_offer_to_holder(const struct exchanges *x, struct ip4 address)
         address);
 }
 
-static bool waits_for_node(const struct exchanges *x, struct ip4 address)
+/* Returns whether a host that was replaced in its reservation may use @address, whatever a probe
+ * says: a missing node may serve it, or it is behind a relay and may drop pings. */
+static bool may_be_with_replaced(const struct exchanges *x, struct ip4 address)
 {
+    const struct exchange4 *e = x->current;
     struct lease row;
 
-    return lease_table_find(store_leases(x->store), address, &row) &&
-           !bytes_equal(row.client_key, x->current->request.client) &&
-           exchanges_replaced_waits(x, &x->current->head.view, &row.period);
+    if (!lease_table_find(store_leases(x->store), address, &row) ||
+        bytes_equal(row.client_key, e->request.client)) {
+        return false;
+    }
+    return exchanges_replaced_waits(x, &e->head.view, &row.period) ||
+           probe_may_miss_replaced(&row, &e->request, x->proposer.cluster_time(x->proposer.data));
 }
 
 /* Returns whether @address is still on offer to another client at @moment, or may be in use. */
@@ -51,7 +58,7 @@ static bool is_offered(const struct exchanges *x, struct ip4 address, struct ins
     return (offers_is_to_other(x->offers, e->head.key, hardware, address, moment) &&
             !exchange4_is_offer_over(x, address) && !is_offer_to_holder(x, address)) ||
            exchange4_is_theirs(x, address, moment) || exchange4_is_in_use(x, e, address) ||
-           waits_for_node(x, address);
+           may_be_with_replaced(x, address);
 }
 
 /* Returns whether a node or a relay has @address, or has had it since this node started. */

@@ -1,6 +1,7 @@
 #include "server/dhcp/policy/v4/probe.h"
 
 #include "server/dhcp/policy/v4/decide.h"
+#include "storage/lease/hold.h"
 
 static enum probe_kind kind_on_link(enum conflict_detection detection)
 {
@@ -83,6 +84,16 @@ struct ip4 probe_relay_of(const struct grant *grant, const struct request *reque
         return IP4_ANY;
     }
     return ip4_is_any(grant->holder_relay) ? request->relay : grant->holder_relay;
+}
+
+bool probe_may_miss_replaced(
+    const struct lease *row, const struct request *request, struct instant now)
+{
+    const struct bytes mac = hardware_address(&request->message->header.hardware);
+
+    return hold_is_replaced(&row->period, now) && lease_period_is_running(&row->period, now) &&
+           (!is_on_link(request) || request->is_off_link || !ip4_is_any(row->relay)) &&
+           !(mac.n > 0 && bytes_equal(row->hw_address, mac));
 }
 
 const char *probe_kind_name(enum probe_kind kind)

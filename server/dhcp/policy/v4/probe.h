@@ -17,6 +17,7 @@
  */
 
 struct grant;
+struct lease;
 
 /* Returns how to probe the address of @grant, which answers @request in @subnet, or PROBE_NONE. */
 enum probe_kind probe_kind_of(
@@ -31,6 +32,14 @@ enum probe_kind probe_kind_of(
  * nothing else.
  */
 struct ip4 probe_relay_of(const struct grant *grant, const struct request *request);
+
+/*
+ * Returns whether @row is the running lease of a host that was replaced in its reservation, and
+ * only a ping could look for it on behalf of @request. Many hosts drop pings, and the two have no
+ * MAC address in common, so silence would prove nothing.
+ */
+bool probe_may_miss_replaced(
+    const struct lease *row, const struct request *request, struct instant now);
 
 /* Returns how to probe a quarantined address. Behind a relay a ping is enough, because the client
  * that gets the address checks it again. */

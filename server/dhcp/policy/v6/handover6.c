@@ -2,6 +2,7 @@
 
 #include "server/dhcp/policy/v6/decide6.h"
 #include "storage/lease/circuit.h"
+#include "storage/lease/hold.h"
 
 /*
  * An ISP's nodes often cannot reach subscribers at all. There the new router of a line first gets a
@@ -177,6 +178,18 @@ static enum handover6 decide_unprobed(
                                                                           : HANDOVER6_ALLOWED;
 }
 
+/* Returns whether @holder has a running lease, and nothing in common with the client but that it
+ * was replaced by it in a reservation. */
+static bool is_other_device(const struct decide6_facts *f, const struct lease6 *holder)
+{
+    const struct requester6 *a = f->requester;
+
+    return hold_is_replaced(&holder->period, f->context.now) &&
+           lease_period_is_running(&holder->period, f->context.now) &&
+           !bytes_equal(holder->client.duid, a->client.duid) &&
+           !client6_has_same_mac(&holder->client, &a->client) && !is_same_interface(a, holder);
+}
+
 static enum handover6 decide_by_probe(
     const struct decide6_facts *f, const struct verdict6 *v, bool is_last_resort)
 {
@@ -185,6 +198,9 @@ static enum handover6 decide_by_probe(
 
     if (probe.kind != PROBE_ND && is_doubtful) {
         return HANDOVER6_RENEWS;
+    }
+    if (probe.kind == PROBE_ICMP6 && is_other_device(f, &v->old)) {
+        return HANDOVER6_MAY_DROP_PINGS;
     }
     if (probe.kind == PROBE_NONE) {
         return decide_unprobed(f, v, is_last_resort);

@@ -113,8 +113,7 @@ static bool waits_for_node(const struct admin_sources *sources, const struct res
     return exchanges_hold_waits(sources->exchanges, &view, &row.period);
 }
 
-/* Names the running lease whose address @row takes, or returns NULL. The new host gets the address
- * if the old one answers no probe, and a host with a firewall never does. */
+/* Names the running lease whose address @row takes, or returns NULL. */
 static const char *note_of_handover(
     const struct trial *t,
     const struct operator_reservation *row,
@@ -131,14 +130,15 @@ static const char *note_of_handover(
     }
     return bulk_sentence(
         &t->call->arena,
-        "client %s still has a lease of %s; disconnect or restart it before the new one asks, or "
-        "both may use the address",
+        "client %s still has a lease of %s, so the new device may have to wait for the address; "
+        "if the old one is gone, release its lease",
         bytes_format_hex(l->hw_address.n > 0 ? l->hw_address : l->client_key, ':', key, sizeof key),
         v.is_of_ipv6 ? prefix6_format_short(v.what6, address) : ip4_format(l->address, address));
 }
 
 static const char *note_of(
     const struct trial *t,
+    const struct draft *d,
     const struct operator_reservation *row,
     const struct lease6_context *context)
 {
@@ -154,7 +154,7 @@ static const char *note_of(
                "to another client; see `leasehold status`";
     }
 
-    const char *handover = note_of_handover(t, row, context);
+    const char *handover = d->asked.is_old_device_gone ? NULL : note_of_handover(t, row, context);
 
     return handover == NULL && names_note_of_reservation(t->map, network, &row->value, text)
                ? bulk_sentence(&t->call->arena, "%s", text)
@@ -233,7 +233,7 @@ static void add_rows(struct trial *t, struct draft *d, const struct lease6_conte
         !reservation_fits_level(&fresh.value, store_level(t->sources->store), &v)) {
         draft_refuse(d, OUTCOME_UNSUPPORTED, bulk_sentence(&t->call->arena, "%s", v.text));
     }
-    d->asked.note = value.encoded.n > 0 ? note_of(t, &fresh, context) : NULL;
+    d->asked.note = value.encoded.n > 0 ? note_of(t, d, &fresh, context) : NULL;
     if (!d->is_skipped && d->change.expected_version != 0) {
         *add_row(t, d) = (struct operator_reservation){ .id = d->change.id,
                                                         .version = d->change.expected_version };

@@ -8,6 +8,7 @@
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/manage/admin/reservations/change_set.h"
+#include "server/manage/admin/reservations/old_device.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/services/json/member.h"
 
@@ -309,6 +310,16 @@ static bool read_body(
     return r == 0;
 }
 
+static bool release_old_device(
+    const struct http_request *request, struct http_answer *answer, uint64_t id)
+{
+    json_t *row = find_row(request, answer, id);
+    const bool is_done = row != NULL && old_device_release(request, answer, row);
+
+    json_decref(row);
+    return is_done;
+}
+
 /* Makes the one @change, whose value is in the body unless it @removes. */
 static void answer_change(
     const struct http_request *request,
@@ -323,7 +334,15 @@ static void answer_change(
     arena_init(&arena);
     if (removes || read_body(request, answer, &change.name, &arena, &value)) {
         change.value = removes ? NULL : &value;
-        change_set_answer(answer, change_set_run_whole(request, answer, &set));
+
+        json_t *result = change_set_run_whole(request, answer, &set);
+
+        if (result != NULL && change.is_old_device_gone &&
+            !release_old_device(request, answer, change.new_id)) {
+            json_decref(result);
+            result = NULL;
+        }
+        change_set_answer(answer, result);
     }
     arena_deinit(&arena);
 }
@@ -363,7 +382,8 @@ void api_put_reservation(const struct http_request *request, struct http_answer 
     const char *unless = http_header(request, MHD_HTTP_HEADER_IF_NONE_MATCH);
     struct reservation_change change = { .version = 0 };
 
-    if (read_target(request, answer, &change)) {
+    if (read_target(request, answer, &change) &&
+        handler_read_flag(request, answer, "old-device-gone", &change.is_old_device_gone)) {
         /* RFC 9110 13.1.2 */
         change.version =
             unless != NULL && strcmp(unless, "*") == 0 ? CHANGE_NO_VERSION : change.version;

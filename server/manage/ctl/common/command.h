@@ -59,6 +59,7 @@ enum ctl_exit {
     X(TAG, "tag", 0, "NAME", "a word to find the reservation by; repeatable")                             \
     X(BY, "by", 0, "MARK", "match by hw-address (default) or client-id")                                  \
     X(EDIT_SETTINGS, "edit-settings", 0, NULL, "edit the settings although they are kept in a file")      \
+    X(OLD_DEVICE_GONE, "old-device-gone", 0, NULL, "release the leases of the device that it replaces")   \
     X(DRY_RUN, "dry-run", 0, NULL, "change nothing; show what would happen to the clients")               \
     X(FOR_NOW, "for-now", 0, NULL, "the other nodes are off, and rejoin by themselves when they start")   \
     X(PARTIAL, "partial", 0, NULL, "continue if some parts are refused")                                  \

@@ -432,6 +432,16 @@ static bool has_place(const json_t *body)
     return has;
 }
 
+/* Returns NULL if ctl_send() makes the right query by itself. */
+static const char *query_of_set(const struct ctl_line *line)
+{
+    if (line->values[CTL_OPTION_OLD_DEVICE_GONE] == NULL) {
+        return NULL;
+    }
+    return line->values[CTL_OPTION_EDIT_SETTINGS] == NULL ? "old-device-gone=yes"
+                                                          : "old-device-gone=yes&edit-settings=yes";
+}
+
 /* Reads the reservation, changes it, and writes it back with If-Match on the version read. */
 int ctl_reservation_set(const struct ctl_line *line)
 {
@@ -440,6 +450,7 @@ int ctl_reservation_set(const struct ctl_line *line)
     struct node_response answer;
     const struct node_request request = { .route = REQUEST(put_reservation),
                                           .values = { name },
+                                          .query = query_of_set(line),
                                           .if_match = etag };
 
     if (!ctl_path_value(line, name)) {
