@@ -143,8 +143,8 @@ bool harms_of_settings(
 
 /* --- the present clients --- */
 
-void harms_census_add(
-    struct harms_census *c,
+void harms_count_add(
+    struct harms_count *c,
     const struct forecast_context *context,
     const struct lease *lease,
     enum forecast_fate fate)
@@ -180,7 +180,7 @@ void harms_census_add(
     }
 }
 
-void harms_census_deinit(struct harms_census *c)
+void harms_count_deinit(struct harms_count *c)
 {
     free(c->networks);
 }
@@ -203,7 +203,7 @@ static uint64_t count_addresses(const struct network_map *map, const struct netw
 }
 
 static bool add_small_pools(
-    json_t *harms, const struct network_map *map, const struct harms_census *c)
+    json_t *harms, const struct network_map *map, const struct harms_count *c)
 {
     const struct settings *s = network_map_settings(map);
 
@@ -229,7 +229,7 @@ static bool add_small_pools(
     return !c->has_failed;
 }
 
-bool harms_of_clients(json_t *harms, const struct forecast *f, const struct harms_census *c)
+bool harms_of_clients(json_t *harms, const struct forecast *f, const struct harms_count *c)
 {
     unsigned long long n = c->n_dropped;
 

@@ -24,7 +24,7 @@ bool harms_of_settings(
     json_t *harms, const struct network_map *before, const struct network_map *after);
 
 /* Counts what a change does to the IPv4 clients whose leases run. */
-struct harms_census {
+struct harms_count {
     uint64_t n_dropped; /* they are served now, and would not be */
     bool drops_subnet;  /* some of them because their subnet goes */
 
@@ -38,14 +38,14 @@ struct harms_census {
 };
 
 /* Takes in the @lease of a client that is served now, and that the change gives this @fate. */
-void harms_census_add(
-    struct harms_census *c,
+void harms_count_add(
+    struct harms_count *c,
     const struct forecast_context *context,
     const struct lease *lease,
     enum forecast_fate fate);
-void harms_census_deinit(struct harms_census *c);
+void harms_count_deinit(struct harms_count *c);
 
 /* Adds what the present clients would suffer. */
-bool harms_of_clients(json_t *harms, const struct forecast *f, const struct harms_census *c);
+bool harms_of_clients(json_t *harms, const struct forecast *f, const struct harms_count *c);
 
 #endif

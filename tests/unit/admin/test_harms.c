@@ -102,18 +102,18 @@ static void check_clients(const char *after, unsigned n, enum forecast_fate fate
 {
     struct forecast f = { .map = map_of(after), .kept = map_of(USUAL) };
     const struct forecast_context context = { .map = f.map, .before = f.kept, .now.ms = 1000 };
-    struct harms_census census = { .n_dropped = 0 };
+    struct harms_count count = { .n_dropped = 0 };
     json_t *harms = json_array();
 
     for (unsigned i = 0; i <= n; i++) {
         const struct lease l = { .address = ip4_of(0x0a00000a + i),
                                  .expires_at.ms = i < n ? 2000 : 500 }; /* the last has ended */
 
-        harms_census_add(&census, &context, &l, fate);
+        harms_count_add(&count, &context, &l, fate);
     }
-    assert_true(harms_of_clients(harms, &f, &census));
+    assert_true(harms_of_clients(harms, &f, &count));
     assert_kinds(harms, kinds);
-    harms_census_deinit(&census);
+    harms_count_deinit(&count);
     (void)network_map_free(f.map);
     (void)network_map_free(f.kept);
 }

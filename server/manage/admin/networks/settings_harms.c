@@ -7,7 +7,7 @@
 
 struct evaluation {
     struct link_forecast *links;
-    struct harms_census census;
+    struct harms_count count;
 };
 
 static enum forecast_fate evaluate(
@@ -31,7 +31,7 @@ static void observe(
 
     now.map = context->before;
     if (fate != FORECAST_DROPPED || evaluate(data, &now, lease, &to) != FORECAST_DROPPED) {
-        harms_census_add(&((struct evaluation *)data)->census, context, lease, fate);
+        harms_count_add(&((struct evaluation *)data)->count, context, lease, fate);
     }
 }
 
@@ -79,9 +79,9 @@ bool settings_trial_run(
     const bool is_done =
         r == 0 && add_outdated(harms, outdated) && harms_of_settings(harms, f->kept, f->map) &&
         settings_warnings_add_harms(request, answer, f->kept, f->map, change.rows, harms) &&
-        harms_of_clients(harms, f, &e.census);
+        harms_of_clients(harms, f, &e.count);
 
-    harms_census_deinit(&e.census);
+    harms_count_deinit(&e.count);
     return is_done;
 }
 
