@@ -22,6 +22,7 @@ add_library(replication STATIC
   lasting.c
   leadership.c
   least_room.c
+  database_limit.c
   loans_file.c
   membership.c
   named_dirs.c

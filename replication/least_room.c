@@ -1,12 +1,19 @@
 #include "replication/least_room.h"
 
+static bool is_short(const struct room *r)
+{
+    return room_is_short(r, ROOM_LEASES4) || room_is_short(r, ROOM_LEASES6) ||
+           room_is_short(r, ROOM_REGISTRATIONS);
+}
+
 static bool is_outgrown(
     const struct status_table *t, unsigned i, const struct room *rows, struct instant monotonic)
 {
     struct room own = *rows;
 
     own.size = t->members[i].room;
-    if (own.size != 0 && own.size < own.total / 2) {
+    if ((own.size != 0 && own.size < own.total / 2) ||
+        (status_is_crowded(&t->members[i]) && is_short(&own))) {
         return true;
     }
     return !status_is_fresh(t, i, monotonic) &&

@@ -8,8 +8,9 @@
  * Chooses the member to whose room (storage/room.h) the cluster keeps. Pure.
  *
  * That is the smallest voter. A silent one counts by its last report, so that it can return after
- * a flood. Two kinds count only if there is no majority without them: one that has room for less
- * than half of the @rows, and a silent one whose limit would refuse every new client of a family.
+ * a flood. Three kinds count only if there is no majority without them: one that has room for less
+ * than half of the @rows, one that runs short because other programs have filled its disk, and a
+ * silent one whose limit would refuse every new client of a family.
  */
 struct least_room {
     uint64_t size; /* 0: no limit */

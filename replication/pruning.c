@@ -1,21 +1,81 @@
+#include <inttypes.h>
+
 #include "replication/replica_state.h"
+#include "storage/store_holds.h"
 #include "storage/store_space.h"
 
 /*
  * The leader removes the oldest events and lease history, by commands in the log.
  *
- * It does so as the settings require, and earlier if the database is larger than a member has room
- * for. Every member stores the same rows, so the smallest disk decides. A silent member does not
- * count: when it returns, it refuses a snapshot that is too large until the leader has pruned.
+ * It does so as the settings require, and earlier if the database is larger than the disks allow
+ * (database_limit.h). An event then says what has gone. It comes after the deletions, so that it
+ * has their sum, and is not deleted itself.
  */
-enum { PRUNE_AGAIN_MS = 1000 };
+enum {
+    PRUNE_AGAIN_MS = 1000,
+    REPORT_QUIET_MS = 3000,   /* without a deletion */
+    REPORT_LATEST_MS = 60000, /* after the first one */
+    REPORTS_BURST = 3,
+    REPORTS_EVERY_MS = 3600 * 1000, /* a database at its limit loses rows all the time */
+    LATELY_MS = 24 * 3600 * 1000,
+};
+
+static uint64_t sum_of(const struct store_pruned *p)
+{
+    return p->n_history + p->n_events + p->n_changes + p->n_versions;
+}
+
+static void count_deleted(struct deletions *d, struct instant now)
+{
+    d->first_at = sum_of(&d->unreported) == 0 ? now : d->first_at;
+    d->last_at = now;
+    d->unreported.n_history += d->proposed.n_history;
+    d->unreported.n_events += d->proposed.n_events;
+    d->unreported.n_changes += d->proposed.n_changes;
+    d->unreported.n_versions += d->proposed.n_versions;
+    if (d->excess.is_crowded) {
+        d->lately.n_rows += sum_of(&d->proposed);
+        d->lately.node = d->excess.node;
+        d->lately_until = instant_add_ms(now, LATELY_MS);
+    }
+}
+
+static void report_deleted(struct deletions *d, struct instant now)
+{
+    const struct store_pruned *n = &d->unreported;
+    unsigned suppressed = 0;
+
+    if (!instant_before(now, d->lately_until)) {
+        d->lately = (struct replica_deleted){ .n_rows = 0 };
+    }
+    if (sum_of(n) == 0 ||
+        (now.ms - d->last_at.ms < REPORT_QUIET_MS && now.ms - d->first_at.ms < REPORT_LATEST_MS) ||
+        !log_limit_pass(&d->reports, now.ms, &suppressed)) {
+        return;
+    }
+    event_raise(
+        EVENT_HISTORY_DELETED,
+        "peer=%u history=%" PRIu64 " events=%" PRIu64 " changes=%" PRIu64 " versions=%" PRIu64,
+        d->excess.node,
+        n->n_history,
+        n->n_events,
+        n->n_changes,
+        n->n_versions);
+    d->unreported = (struct store_pruned){ .n_history = 0 };
+}
 
 static void prune_done(struct proposal *p, const struct result *result)
 {
     struct replica *r = p->data;
 
     r->upkeep.pruned_index = replica_log_end(r);
-    if (result->outcome == OUTCOME_DONE && r->upkeep.may_prune_more) {
+    if (result->outcome != OUTCOME_DONE) {
+        return;
+    }
+    if (sum_of(&r->upkeep.deletions.proposed) > 0) {
+        count_deleted(&r->upkeep.deletions, replica_now(r));
+    }
+    if (r->upkeep.may_prune_more) {
         r->upkeep.prune_not_before = replica_now(r);
     }
 }
@@ -24,6 +84,8 @@ void pruning_init(struct replica *r)
 {
     r->upkeep.prune = (struct proposal){ .done = prune_done, .data = r };
     r->upkeep.prune_not_before = (struct instant){ INT64_MIN };
+    r->upkeep.deletions.reports =
+        (struct log_limit){ .burst = REPORTS_BURST, .interval_ms = REPORTS_EVERY_MS };
 }
 
 struct replica_database replica_database(const struct replica *r)
@@ -43,38 +105,41 @@ bool pruning_lets_end(const struct replica *r)
     return replica_has_space(r) || replica_database(r).limit != 0;
 }
 
-/* A member's database can be larger than the leader's, which may have fuller pages after a restore,
- * or less lease history after a full disk. Its report counts once it has applied all pruning. */
-static uint64_t used_by(const struct replica *r, const struct member *m)
+void pruning_fill_status(const struct replica *r, struct peer_status *s)
 {
-    const uint64_t own = replica_database(r).used_bytes;
+    const struct replica_database own = replica_database(r);
 
-    return m->applied_index >= r->upkeep.pruned_index && m->database_used > own ? m->database_used
-                                                                                : own;
+    s->database_limit = own.limit;
+    s->crowded_below = own.crowded_below;
+    s->database_used = own.used_bytes;
+    s->room = own.room;
+    s->n_deleted = r->upkeep.deletions.lately.n_rows;
+    s->deleted_for = r->upkeep.deletions.lately.node;
 }
 
-static struct store_shortage find_shortage(const struct replica *r)
+static bool serves_alone(const struct replica *r)
 {
     const struct status_table *t = &r->status;
-    struct store_shortage s = { .excess_bytes = 0 };
-    unsigned n_voters_with_room = 0;
 
-    for (unsigned i = 0; i < t->n; i++) {
-        const uint64_t limit = t->members[i].database_limit;
-        const uint64_t used = used_by(r, &t->members[i]);
-
-        if (!status_is_fresh(t, i, replica_now(r))) {
-            continue;
-        }
-        if (limit == 0 || limit >= used) {
-            n_voters_with_room += t->members[i].role == MEMBER_VOTER;
-        } else if (used - limit > s.excess_bytes) {
-            s.used_bytes = used;
-            s.excess_bytes = used - limit;
+    for (const struct member *m = t->members; m < t->members + t->n; m++) {
+        if (m->role == MEMBER_VOTER && !m->is_witness && !store_run(r->store, m->node).is_lasting) {
+            return false;
         }
     }
-    s.threatens_quorum = 2 * n_voters_with_room <= status_count_voters(t);
-    return s;
+    return status_count_voters(t) == 2;
+}
+
+static struct database_excess find_excess(struct replica *r)
+{
+    const struct database_facts facts = {
+        .status = &r->status,
+        .now = replica_now(r),
+        .used_bytes = replica_database(r).used_bytes,
+        .pruned_index = r->upkeep.pruned_index,
+        .serves_alone = serves_alone(r),
+    };
+
+    return database_limit_update(&r->upkeep.deletions.waits, &facts);
 }
 
 /* Returns whether more may be left to prune. A search for single rows ranks thousands of them,
@@ -93,16 +158,20 @@ static bool is_empty(const struct prune_command *p)
 
 void pruning_tick(struct replica *r)
 {
+    const struct database_excess excess = find_excess(r);
+    struct deletions *d = &r->upkeep.deletions;
     struct command c = { .kind = COMMAND_PRUNE };
+    int rv = 0;
 
+    report_deleted(d, replica_now(r));
     if (!replica_is_ready_leader(r) || proposal_is_pending(&r->upkeep.prune)) {
         return;
     }
-
-    const struct store_shortage shortage = find_shortage(r);
-    int rv =
-        shortage.excess_bytes == 0 ? 0 : store_prunable_for_space(r->store, &shortage, &c.prune);
-
+    d->proposed = (struct store_pruned){ .n_history = 0 };
+    if (excess.shortage.excess_bytes > 0) {
+        d->excess = excess;
+        rv = store_prunable_for_space(r->store, &excess.shortage, &c.prune, &d->proposed);
+    }
     if (rv == 0 && is_empty(&c.prune) &&
         !instant_before(replica_now(r), r->upkeep.prune_not_before)) {
         r->upkeep.prune_not_before = instant_add_ms(replica_now(r), PRUNE_AGAIN_MS);

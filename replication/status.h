@@ -90,8 +90,10 @@ struct member {
     bool is_last_resort;     /* it lags, and serves only what no other member can */
     unsigned write_ms;       /* duration of a write to its log; 0: not reported */
     uint64_t database_limit; /* bytes that its disk has room for; 0: none */
-    uint64_t room;           /* see struct replica_database */
-    uint64_t database_used;  /* bytes; 0: not reported */
+    uint64_t crowded_below;  /* see struct replica_database */
+    uint64_t room;           /* likewise */
+    struct replica_deleted deleted;
+    uint64_t database_used; /* bytes; 0: not reported */
     struct peer_https https;
     struct peer_profile profile;
     bool is_leaving;          /* it is drained, or is shutting down on request */
@@ -107,6 +109,12 @@ struct member {
     unsigned n_networks;
     struct member_network networks[NETWORKS_MAX];
 };
+
+/* Returns whether the files of other programs, and not the size of its disk, set the limit of @m. */
+static inline bool status_is_crowded(const struct member *m)
+{
+    return m->database_limit < m->crowded_below;
+}
 
 struct status_table {
     unsigned n, self; /* `self` is the index of this node */

@@ -151,10 +151,8 @@ static void own_status(
         .is_last_resort = r->upkeep.is_last_resort,
         .serving_ms = contact_serving_ms(r),
         .write_ms = guard_disk_write_ms(r->guard),
-        .database_limit = replica_database(r).limit,
-        .database_used = replica_database(r).used_bytes,
-        .room = replica_database(r).room,
     };
+    pruning_fill_status(r, s);
     status_list_unheard(&r->status, now.monotonic, s);
     rollback_fill_status(r, s);
     claim_fill_status(r, s);

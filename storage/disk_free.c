@@ -11,6 +11,16 @@ uint64_t disk_free_bytes(const char *path)
     return statvfs(path, &fs) == 0 ? (uint64_t)fs.f_bavail * fs.f_frsize : DISK_FREE_UNKNOWN;
 }
 
+uint64_t disk_size_bytes(const char *path)
+{
+    struct statvfs fs;
+
+    /* The free blocks that are not available are reserved for root. */
+    return statvfs(path, &fs) == 0
+               ? ((uint64_t)fs.f_blocks - fs.f_bfree + fs.f_bavail) * fs.f_frsize
+               : 0;
+}
+
 bool disk_is_in_memory(const char *path)
 {
     struct statfs fs;

@@ -9,6 +9,9 @@
 /* Returns the bytes that can still be written to the file system of @path. */
 uint64_t disk_free_bytes(const char *path);
 
+/* Returns the bytes that could be written to it if it were empty; 0 if that is unknown. */
+uint64_t disk_size_bytes(const char *path);
+
 /* Returns whether the file system of @path is in memory, so that a reboot loses its files. */
 bool disk_is_in_memory(const char *path);
 

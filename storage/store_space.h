@@ -30,9 +30,18 @@ struct store_shortage {
     bool threatens_quorum; /* only then the audit log gives way */
 };
 
-/* Like store_prunable(), but finds rows that give way to @shortage, whatever the settings keep. */
+/* Rows of the lease history, events, entries of the audit log, and versions of the settings. */
+struct store_pruned {
+    uint64_t n_history, n_events, n_changes, n_versions;
+};
+
+/* Like store_prunable(), but finds rows that give way to @shortage, whatever the settings keep, and
+ * counts them. */
 int store_prunable_for_space(
-    struct store *s, const struct store_shortage *shortage, struct prune_command *ret_prune);
+    struct store *s,
+    const struct store_shortage *shortage,
+    struct prune_command *ret_prune,
+    struct store_pruned *ret_counts);
 
 /* Takes a bounded number of free pages out of the file, which shrinks at the next checkpoint.
  * Returns 0 or ERR_*. */

@@ -95,6 +95,7 @@ void free_space_survey(struct free_space *s)
     }
     v->use = dir_use_measure(s->dir);
     v->n_free = disk_free_bytes(s->dir);
+    v->disk_size = disk_size_bytes(s->dir);
 }
 
 /* Returns the free space, and that of the files which can give way. */
@@ -120,6 +121,7 @@ static void set_limit(struct free_space *s)
     /* Files come and go during a survey, and pruned rows do not return. */
     s->limit = most(limit, s->last_limit);
     s->last_limit = limit;
+    s->limit_alone = disk_budget_database(&budget, s->survey.disk_size, &s->snapshot);
 }
 
 /* A piece follows a checkpoint, so it keeps the pace of the disk. A long query would keep all
@@ -145,19 +147,23 @@ int free_space_end_survey(struct free_space *s, uint64_t now_ms)
 }
 
 /* A snapshot is built, sent and received in memory, so that limits the database too. */
-static uint64_t limit_with_memory(const struct free_space *s)
+static uint64_t limit_with_memory(const struct free_space *s, uint64_t limit)
 {
     const uint64_t snapshot_max = memory_size() / SNAPSHOT_MEMORY_DIVISOR;
     const uint64_t compression = most(s->snapshot.database_bytes / (s->snapshot.n_bytes + 1), 1);
 
-    return s->limit / compression < snapshot_max ? s->limit : snapshot_max * compression;
+    return limit / compression < snapshot_max ? limit : snapshot_max * compression;
 }
 
 struct replica_database free_space_report(const struct free_space *s)
 {
+    /* A quarter is left for the node's backups, and for what any file system has on it. */
+    const uint64_t crowded_below = s->limit_alone - s->limit_alone / 4;
+
     return (struct replica_database){
         .used_bytes = s->database.rows_bytes,
-        .limit = s->is_limit_settled ? limit_with_memory(s) : 0,
+        .limit = s->is_limit_settled ? limit_with_memory(s, s->limit) : 0,
+        .crowded_below = s->is_limit_settled ? limit_with_memory(s, crowded_below) : 0,
         .room = s->limit == 0 ? 0 : room_size(store_disk_space(s->store), memory_size()),
     };
 }
@@ -398,8 +404,8 @@ static bool fits(struct free_space *s, struct bytes image)
         log_warning(
             "snapshot-too-large",
             "path=%s min_bytes=%" PRIu64
-            " next=\"the leader deletes old history and sends another; free "
-            "some space if this repeats\"",
+            " next=\"free some space; for a small disk, the leader deletes old history and "
+            "sends another\"",
             s->dir,
             needed);
     }

@@ -10,7 +10,7 @@
  * Watches the disk of the data directory, and keeps the reserve free.
  *
  * It computes how large the database may become, which the node reports to the leader
- * (replication/pruning.c). It removes leftovers, and gives free pages of the database back.
+ * (replication/database_limit.h). It removes leftovers, and gives free pages of the database back.
  */
 
 struct loaded_log;
@@ -22,7 +22,7 @@ struct space_survey {
     bool has_leader; /* then a quorum has all committed entries, and leftover logs may go */
     bool has_log;    /* the own one is sound and whole, so leftover databases may go */
     struct dir_use use;
-    uint64_t n_free;
+    uint64_t n_free, disk_size;
 };
 
 struct free_space {
@@ -42,6 +42,7 @@ struct free_space {
     uint64_t limit;          /* of the database; 0: even an empty one would not leave the reserve */
     bool is_limit_settled;   /* it is not at the start, when the database may still be empty */
     uint64_t last_limit;     /* by the last survey alone */
+    uint64_t limit_alone;    /* if the node had its file system to itself */
     uint64_t refused;        /* free bytes that the leader's snapshot needs; 0: none was refused */
     unsigned n_short_s;      /* for how long it has been short */
     bool was_short_at_start; /* and ever since, so another start would not help */

@@ -289,20 +289,26 @@ static uint64_t step_of(const struct store_shortage *shortage, uint64_t n)
     return step < n_spare ? step : n_spare;
 }
 
-/* Selects @n of the oldest rows. Rare ones are spared, unless that would be too slow. */
-static void find_oldest(struct store *s, const struct keeping *k, uint64_t n, struct prunable *p)
+/* Selects @n of the oldest rows. Rare ones are spared, unless that would be too slow. Returns how
+ * many it has selected. */
+static uint64_t find_oldest(
+    struct store *s, const struct keeping *k, uint64_t n, struct prunable *p)
 {
     struct oldest *o = &s->oldest[k->kind];
 
     if (n <= PRUNE_SINGLE_MAX && store_has(s, FEATURE_RARE_STAYS)) {
         find_frequent(o, k, n, p);
-    } else {
-        p->through = o->rows[n - 1].number;
+        return p->n;
     }
+    p->through = o->rows[n - 1].number;
+    return n;
 }
 
 static int find_rows(
-    struct store *s, const struct store_shortage *shortage, struct prune_command *ret_prune)
+    struct store *s,
+    const struct store_shortage *shortage,
+    struct prune_command *ret_prune,
+    struct store_pruned *counts)
 {
     const struct record_settings *settings = &network_map_settings(s->map)->records;
     const struct keeping of_events = keeping_of_events(settings);
@@ -317,13 +323,15 @@ static int find_rows(
     const uint64_t weight = is_oldest_awaited(s) ? UNDELIVERED_WEIGHT : 1;
 
     if (r == 0 && n_history > STORE_ROWS_SPARED && n_history * weight >= n_events) {
-        find_oldest(s, &of_history, step_of(shortage, n_history), &history);
+        counts->n_history = find_oldest(s, &of_history, step_of(shortage, n_history), &history);
     } else if (r == 0 && n_events > STORE_ROWS_SPARED) {
-        find_oldest(s, &of_events, step_of(shortage, n_events), &events);
+        counts->n_events = find_oldest(s, &of_events, step_of(shortage, n_events), &events);
     } else if (r == 0 && shortage->threatens_quorum) {
-        const uint64_t n_kept = s->events.n_changes - step_of(shortage, s->events.n_changes);
+        const uint64_t step = step_of(shortage, s->events.n_changes);
 
-        r = find_changes(s, (struct instant){ INT64_MIN }, n_kept, &changes_through);
+        counts->n_changes = step < PRUNE_STEP ? step : PRUNE_STEP;
+        r = find_changes(
+            s, (struct instant){ INT64_MIN }, s->events.n_changes - step, &changes_through);
     }
     /* The history that this node has deleted by itself goes first on the others. */
     if (history.through == 0 && s->history.first > 0 && events.through + events.n + history.n > 0) {
@@ -334,15 +342,19 @@ static int find_rows(
 }
 
 int store_prunable_for_space(
-    struct store *s, const struct store_shortage *shortage, struct prune_command *ret_prune)
+    struct store *s,
+    const struct store_shortage *shortage,
+    struct prune_command *ret_prune,
+    struct store_pruned *ret_counts)
 {
     require(shortage->excess_bytes > 0 && shortage->excess_bytes <= shortage->used_bytes);
     *ret_prune = (struct prune_command){ .versions_through = 0 };
 
     int r = find_version(s, shortage->used_bytes, &ret_prune->versions_through);
 
+    *ret_counts = (struct store_pruned){ .n_versions = ret_prune->versions_through != 0 };
     if (r == 0 && ret_prune->versions_through == 0) {
-        r = find_rows(s, shortage, ret_prune);
+        r = find_rows(s, shortage, ret_prune, ret_counts);
     }
     return state_settle(s, r);
 }

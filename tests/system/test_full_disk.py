@@ -2,15 +2,18 @@
 import contextlib
 import glob
 import os
+import shutil
 import sqlite3
 
 import pytest
 
+import faults
 from audit import let_lead
 from churn import (MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, free_bytes, history_of, pass_the_log, pauses,
                    same_history, settle)
-from conftest import apply_settings, equal_rows, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, apply_settings, equal_rows, no_crash, offline_ca_lab
 from lab import PATIENCE_S, run, wait_for
+from usual import UsualLab
 
 
 def take(node, n_bytes):
@@ -23,6 +26,33 @@ def take(node, n_bytes):
 
 def leave_free(node, n_bytes):
     return take(node, free_bytes(node) - n_bytes)
+
+
+def move_to_small_disk(lab, node, n_free):
+    """The stopped node gets a file system that has @n_free bytes beside its data."""
+    copy, n_used = os.path.join(lab.folder, "moved"), shutil.disk_usage(data_of(node)).used
+    run("cp", "-aT", data_of(node), copy)
+    lab.mount_small(data_of(node), (n_used + n_free) // MB)
+    run("cp", "-aT", "--sparse=never", copy, data_of(node))
+    shutil.rmtree(copy)
+
+
+def crowd_until_it_pauses(node):
+    """The log of another program grows. Returns its file."""
+    path = leave_free(node, 40 * MB)
+
+    def grows():
+        if free_bytes(node) > 5 * MB:
+            take(node, MB)
+        return "disk-nearly-full" in alerts_of(node)
+    assert wait_for(grows, 6 * PATIENCE_S, 0.2), node.log_text()[-3000:]
+    return path
+
+
+def deletions(node):
+    """What the events say was deleted, in rows of the lease history."""
+    return sum(int(dict(field.split("=") for field in fields.split())["history"])
+               for fields, in node.sql("select fields from events where kind = 'history-deleted'"))
 
 
 def as_of_0_4_0(node):
@@ -92,7 +122,7 @@ def test_a_node_waits_for_a_smaller_snapshot_if_the_database_has_outgrown_its_di
     lab, visitors = roomy
     away = lab.nodes[3]
     away.stop()
-    leave_free(away, 18 * MB)
+    move_to_small_disk(lab, away, 18 * MB)
     visitors.until(lambda: os.path.getsize(lab.nodes[1].database) > 75 * MB)
     settle(lab, visitors)
     away.start()
@@ -117,6 +147,34 @@ def test_a_cluster_that_an_older_version_has_filled_serves_again(roomy):
     assert_ready(*lab.nodes.values())
     pass_the_log(lab, visitors)
     assert equal_rows(lab)
+
+
+def test_nodes_that_have_quorum_delete_nothing_when_another_program_fills_one_disk(roomy):
+    lab, visitors = roomy
+    first, _, crowded = lab.nodes.values()
+    path = crowd_until_it_pauses(crowded)
+    assert wait_for(lambda: "other files" in alerts_of(first).get("disk-limit-reached", {}).get("text", ""))
+    assert visitors.visit()
+    os.remove(path)
+    assert_ready(crowded)
+    assert same_history(lab) and history_of(first)[0] == 1 and "history-deleted" not in alerts_of(first)
+
+
+def test_a_pair_that_serves_alone_waits_for_a_day_and_then_tells_what_it_has_deleted():
+    with UsualLab(LEASEHOLD, nodes=2) as lab:
+        first, crowded = lab.nodes.values()
+        lab.mount_ext4(data_of(crowded), 200)
+        for node in lab.nodes.values():
+            faults.make_skipping(lab, node)
+        lab.start(SETTINGS)
+        visitors = Visitors(lab, 240)
+        visitors.until(lambda: history_of(first)[2] > 6000)
+        crowd_until_it_pauses(crowded)
+        assert visitors.visit() and first.status()["majority"] and history_of(first)[0] == 1
+        faults.skip_to(lab, 24 * 3600, settles=False)
+        assert wait_for(lambda: 0 < deletions(first) == history_of(first)[1] - history_of(first)[2], 3 * PATIENCE_S)
+        assert all(wait_for(lambda n=node: "history-deleted" in alerts_of(n)) for node in lab.nodes.values())
+        no_crash(lab)
 
 
 def test_a_running_node_makes_room_when_another_program_takes_its_reserve(roomy):
@@ -179,9 +237,10 @@ def test_a_leader_that_has_dropped_history_prunes_for_a_member_that_still_has_it
     assert_ready(leader)
     let_lead(lab, leader)
     wanted = (sizes(leader)[0] + sizes(member)[0]) // 2
-    while (limit := sizes(member)[1]) > wanted + MB:  # each byte lowers the limit by less than one
-        leave_free(member, free_bytes(member) - (limit - wanted))
-        assert wait_for(lambda before=limit: sizes(member)[1] < before - MB // 4)
+    for node in member, lab.nodes[3]:  # so that there is no quorum without them
+        while (limit := sizes(node)[1]) > wanted + MB:  # each byte lowers the limit by less than one
+            leave_free(node, free_bytes(node) - (limit - wanted))
+            assert wait_for(lambda n=node, before=limit: sizes(n)[1] < before - MB // 4)
     assert same_history(lab) and history_of(member)[2] > 1000 and pauses(lab) == 0
 
 

@@ -160,14 +160,17 @@ static void prune_to(uint64_t limit, bool threatens_quorum)
         const struct store_shortage shortage = { used, used - limit, threatens_quorum };
         struct command c = { .kind = COMMAND_PRUNE };
         const struct prune_command *p = &c.prune;
+        const int64_t n_changes = CHANGES;
+        struct store_pruned n;
 
-        assert_int_equal(store_prunable_for_space(store, &shortage, &c.prune), 0);
+        assert_int_equal(store_prunable_for_space(store, &shortage, &c.prune, &n), 0);
         if (p->events_through + p->history_through + p->changes_through + p->versions_through +
                 p->n_events + p->n_history ==
             0) {
             return;
         }
         apply(c);
+        assert_int_equal(n_changes - CHANGES, n.n_changes);
     }
 }
 

@@ -307,6 +307,22 @@ TEST(a_disk_that_limits_the_database_is_named_from_half_of_the_limit_on)
         strstr(alerts_with_database(751, 1000), "most of its room on the disk of node"));
 }
 
+TEST(a_crowded_disk_and_what_was_deleted_for_it_are_told)
+{
+    assert_non_null(strstr(
+        alerts_with(
+            "'members': [",
+            "'database_used_bytes': 9, 'members': [{'node': 1, 'self': true, 'role': 'stand-by', "
+            "'database_limit_bytes': 9, 'disk_crowded': true}, "),
+        "other files take much of that disk"));
+    assert_non_null(strstr(
+        alerts_with(
+            "'members': [",
+            "'members': [{'node': 1, 'self': true, 'role': 'stand-by', 'deleted_rows': 7, "
+            "'deleted_for': 2}, "),
+        "other files have filled the disk of node 2"));
+}
+
 TEST(what_a_hook_has_missed_is_told_for_a_day)
 {
     assert_string_equal(
@@ -701,6 +717,7 @@ int main(void)
             why_a_member_is_silent_is_told_and_that_another_one_of_its_number_is_refused),
         cmocka_unit_test(a_disk_that_hangs_or_is_slow_is_told_with_what_it_does_to_clients),
         cmocka_unit_test(a_disk_that_limits_the_database_is_named_from_half_of_the_limit_on),
+        cmocka_unit_test(a_crowded_disk_and_what_was_deleted_for_it_are_told),
         cmocka_unit_test(what_a_hook_has_missed_is_told_for_a_day),
         cmocka_unit_test(what_keeps_names_from_a_dns_server_is_told),
         cmocka_unit_test(a_node_that_is_cut_off_does_not_say_that_nobody_answers),

@@ -43,6 +43,17 @@ TEST(a_member_that_is_far_too_small_counts_only_if_the_majority_needs_it)
     assert_int_equal(least_with(300).node, 3);
 }
 
+TEST(a_crowded_member_that_runs_short_counts_only_if_the_majority_needs_it)
+{
+    set_voters(900, 800, 160);
+    table.members[2].crowded_below = 1;
+    assert_int_equal(least_with(50).node, 3);
+    assert_int_equal(least_with(110).node, 2);
+    table.members[1].role = MEMBER_STANDBY;
+    assert_int_equal(least_with(110).node, 3);
+    table.members[2].crowded_below = 0;
+}
+
 TEST(a_standby_does_not_count)
 {
     set_voters(900, 800, 100);
@@ -65,6 +76,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_smallest_member_that_reports_decides),
         cmocka_unit_test(a_member_that_is_far_too_small_counts_only_if_the_majority_needs_it),
+        cmocka_unit_test(a_crowded_member_that_runs_short_counts_only_if_the_majority_needs_it),
         cmocka_unit_test(a_standby_does_not_count),
         cmocka_unit_test(a_silent_member_counts_until_its_limit_is_exceeded),
     };

@@ -1,0 +1,57 @@
+#ifndef REPLICATION_DATABASE_LIMIT_H
+#define REPLICATION_DATABASE_LIMIT_H
+
+#include "replication/status.h"
+#include "storage/store_space.h"
+
+/*
+ * Decides for which member's disk the cluster deletes history, and how much. Pure.
+ *
+ * Every member stores the same rows, so the smallest file system of a running member limits the
+ * database. But a disk that other programs have filled (status_is_crowded()) usually gets its space
+ * back, and deleted rows never return. Its member pauses, and limits the others only as far as they
+ * need it:
+ * - at once, if all servers lack room, or there is no quorum without it;
+ * - but in a pair that serves alone, which can lose its quorum, only after a day;
+ * - after ten minutes if quorum needs it because another voter is silent, as in a reboot;
+ * - after ten seconds if no other server answers, or in a pair if some network would have none.
+ */
+enum {
+    DATABASE_LIMIT_PAIR_MS = 24 * 3600 * 1000,
+    DATABASE_LIMIT_SILENT_MS = 10 * 60 * 1000,
+    DATABASE_LIMIT_SERVER_MS = 10 * 1000,
+    DATABASE_LIMIT_EASED_MS = 60 * 1000, /* a shorter relief, as in a restart, ends no wait */
+};
+
+struct database_facts {
+    const struct status_table *status;
+    struct instant now;    /* monotonic */
+    uint64_t used_bytes;   /* by this node's database */
+    uint64_t pruned_index; /* a member that has applied this has applied all pruning */
+    bool serves_alone;     /* this is a pair, and its servers need no quorum */
+};
+
+/* Delays the fall of a limit. */
+struct database_wait {
+    bool has_begun;
+    int64_t allowed;           /* the limit that is in force */
+    struct instant since;      /* from then on the database has exceeded a lower one; or never */
+    struct instant pressed_at; /* the last moment without relief */
+};
+
+/* Start with zeroes. */
+struct database_waits {
+    struct database_wait for_quorum, for_server;
+};
+
+struct database_excess {
+    struct store_shortage shortage; /* `excess_bytes` is 0 if nothing has to go */
+    uint32_t node;
+    bool is_crowded; /* its file system alone would not call for so much */
+};
+
+/* Call it often, on every node, so that a new leader does not begin to wait anew. */
+struct database_excess database_limit_update(
+    struct database_waits *w, const struct database_facts *f);
+
+#endif
