@@ -150,7 +150,7 @@ def test_a_restore_that_is_cut_off_can_be_repeated():
 def test_a_bad_row_stops_no_backup_no_recovery_and_no_join_and_a_lone_node_backs_up():
     with Office() as office:
         first = host(office, 1)
-        first.sh("mount -t tmpfs -o size=64m none /var/lib; leasehold setup --force")  # a small disk has a short log
+        first.sh("mount -t tmpfs -o size=64m none /var/lib; leasehold setup --force --in-memory")  # a small disk has a short log
         address = lease(office, "laptop")
         first.sh(f'{STOP}; sqlite3 {DATA}/leases.db "{history(1, "seleased")}"; {START}')
         assert_cluster({1: first})

@@ -53,7 +53,7 @@ def test_openwrt_joins_by_a_token_and_returns_after_a_reboot(office):
     assert "in memory" in second.sh("service leasehold start 2>&1")
     second.sh(re.sub(r"(?m)^cp .*\n", "", Page("guides/INSTALL.md").block("leasehold.openwrt")))
     assert wait_for(lambda: "code=" in second.log()), second.log()
-    second.sh(first.sh("leasehold node invite"))
+    second.sh(first.sh("leasehold node invite").strip() + " --in-memory")
     assert_cluster({1: first, 2: second})
     assert "mount its disk" in second.sh(f"{STOP}; umount /mnt/sda1; rm /var/lib/leasehold; service leasehold start 2>&1")
     assert second.sh("cat /run/trigger") == "/mnt/sda1/leasehold\n"

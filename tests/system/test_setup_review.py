@@ -6,11 +6,12 @@ import socket
 import subprocess
 
 import pytest
-from first_start import VRRP_ROUTERS, Visitor, uploads
+from first_start import VRRP_ROUTERS, Visitor, last_link, uploads
 from lab import PATIENCE_S, wait_for
 from named_prefixes import Radvd
 from office import Machine, Office, machine, refused
 from rawclient import DISCOVER, RawClient
+from terminal import Terminal
 
 PI_HOLE = "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-option=option:router,192.168.1.1\n"
 DNSMASQ = "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-range=192.168.20.100,192.168.20.199,5m\n"
@@ -270,10 +271,20 @@ def test_a_container_on_its_private_bridge_gets_no_suggestion(office):
     assert page.step("review", settings="networks: [{name: lan, subnets: [{subnet: 172.17.0.0/16}]}]")["warnings"] == []
 
 
-def test_data_in_memory_is_told_before_and_after_the_switch_over(office):
-    host = Machine(office, "small", lan="192.168.1.2")
-    page = founded(host)
-    for step in "host", "review":
-        assert [warning["title"] for warning in page.step(step)["warnings"]] == ["The data of this node is in memory"]
-    assert "warning: The data of this node is in memory" in host.sh("leasehold setup --force")
-    assert "data-in-memory" in [alert["kind"] for alert in host.status()["alerts"]]
+def test_a_node_is_made_in_memory_only_after_a_yes(office):
+    small = Machine(office, "small", lan="192.168.1.2")
+    for command in "setup --force", "join lhj_token":
+        assert "a reboot would erase" in refused(small, f"leasehold {command}")
+    with Terminal(small.words("leasehold setup --force")) as terminal:
+        terminal.shows(r"a reboot would erase.*\[y/N\] ")
+        os.write(terminal.outer, b"\n")
+        assert terminal.ends() == 1
+    assert not os.path.exists(small.path("/var/lib/leasehold"))
+    small.sh("systemctl enable --now leasehold")
+    page = Visitor(small.namespace, "192.168.1.2")
+    page.enter(last_link(small.log)[1])
+    assert page.step("host")["in_memory"]
+    for step in "found", "restore", "join":
+        assert "a reboot would erase" in page.refusal(step, **page.account())
+    assert "warning: The data of this node is in memory" in small.sh("leasehold setup --force --in-memory")
+    assert "data-in-memory" in [alert["kind"] for alert in small.status()["alerts"]]

@@ -58,7 +58,7 @@ const struct ctl_command ctl_commands[] = {
                 "adds more nodes, before or after.\n\n"
                 "The settings get pair-serves-alone: yes unless you decline. It takes effect while exactly two nodes vote.",
         .options = OPTIONS(OPT(INTERFACE), OPT(POOL), OPT(ROUTER), OPT(DNS), OPT(SUBNET6), OPT(ROUTER6), OPT(NAMES),
-                   OPT(PAIR_SERVES_ALONE), OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(CHARSET), OPT(COLUMNS)),
+                   OPT(PAIR_SERVES_ALONE), OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(IN_MEMORY), OPT(CHARSET), OPT(COLUMNS)),
         .run = ctl_setup,
     },
     {
@@ -98,7 +98,7 @@ const struct ctl_command ctl_commands[] = {
                 "fails, run it again with the same token.\n\n"
                 "The node uses the address by which it reaches the cluster. Behind NAT, give "
                 "--address.",
-        .options = OPTIONS(OPT(OWN_ADDRESS), OPT(WEB_PORT)),
+        .options = OPTIONS(OPT(OWN_ADDRESS), OPT(WEB_PORT), OPT(IN_MEMORY)),
         .run = ctl_join,
     },
     {
@@ -518,7 +518,7 @@ const struct ctl_command ctl_commands[] = {
                 "probably not given out since the backup.\n\n"
                 "The new cluster keeps the server DUID, so IPv6 clients go on renewing. For a "
                 "copy that runs beside the original, add --new-identity on every member.",
-        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(NEW_IDENTITY), OPT(PASSPHRASE_FILE), OPT(JSON)),
+        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(IN_MEMORY), OPT(NEW_IDENTITY), OPT(PASSPHRASE_FILE), OPT(JSON)),
         .run = ctl_snapshot_restore,
     },
     {

@@ -20,7 +20,7 @@ const LOGS = {
 };
 
 /**
- * @type {{ cluster: string, warnings: { title: string, text: string }[],
+ * @type {{ cluster: string, warnings: { title: string, text: string }[], in_memory?: boolean,
  *   links: { interface: string, address: string, leased: boolean }[],
  *   trouble?: import("./setup_trouble.js").Trouble }}
  */
@@ -99,11 +99,22 @@ const leaseWarning = (address) => host.links.some((link) => link.address === add
   && warning(`This host has ${address} from a DHCP server.`,
     "It loses the address when that server is off. Make it static first, and reload this page.");
 
+/** On a RAM disk, a form is not sent until its visitor has accepted that. */
+function memoryConsent() {
+  const box = h("input", { type: "checkbox", required: true });
+  return {
+    rows: host.in_memory && [warningsOf(host.warnings),
+      field("Go on, although a reboot erases this node", { name: "in_memory" }, box)],
+    order: () => ({ in_memory: box.checked }),
+  };
+}
+
 /** The fields that a new and a restored cluster share, and the step that takes them. */
 function firstNode() {
   const name = nameField("admin");
   const password = newPasswordField();
   const account = h("div", { class: "stack" }, name.row, password.row);
+  const consent = memoryConsent();
   const caution = h("div", { class: "stack" });
   const address = h("select", {}, host.links.map((link) => h("option",
     { value: link.address, selected: link.address === location.hostname },
@@ -119,7 +130,8 @@ function firstNode() {
     const body = { name: name.input.value.trim().toLowerCase(), password: password.input.value };
     const moves = address.value !== location.hostname
       && host.links.some((link) => link.address === location.hostname);
-    const order = { ...body, ...more, address: address.value, now_ms: Date.now() };
+    const order = { ...body, ...more, ...consent.order(), address: address.value,
+      now_ms: Date.now() };
     const result = await step(how, order);
     if (moves || !(await awaitNode((door) => door.accounts))) {
       return { result, elsewhere: signInAt(address.value) };
@@ -132,7 +144,7 @@ function firstNode() {
   return {
     begin,
     password: password.input,
-    account: [account, caution],
+    account: [account, caution, consent.rows],
     /** @param {boolean} isAsked */
     askForAccount: (isAsked) => draw(account, isAsked && [
       !password.input.required && h("p", {}, "Only if the backup has no accounts:"),
@@ -193,8 +205,10 @@ function showRestore() {
 function showJoin() {
   const token = h("input", { required: true, autocomplete: "off", ...VERBATIM });
   const address = h("input", { placeholder: "automatic", ...VERBATIM });
+  const consent = memoryConsent();
   const work = async () => {
-    await step("join", { token: token.value.trim(), address: address.value.trim() });
+    await step("join",
+      { token: token.value.trim(), address: address.value.trim(), ...consent.order() });
     if (await awaitNode(() => true)) {
       screen("This node is joining",
         "You can close this tab. The page that gave you the token says when the node is a member.",
@@ -207,7 +221,7 @@ function showJoin() {
   screen("Join a cluster",
     "On a node of the cluster, add a server or a witness. Paste the line that you get there.",
     form({ verb: "Join", doing: "Asking the cluster...", work, beside: back() },
-      field("Join token", { name: "token" }, token), leaseWarning(location.hostname),
+      field("Join token", { name: "token" }, token), leaseWarning(location.hostname), consent.rows,
       folded("Behind NAT, or with published ports?",
         field("Address at which the others reach this node", { name: "address" }, address))));
   token.focus();

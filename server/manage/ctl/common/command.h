@@ -85,6 +85,7 @@ enum ctl_exit {
     X(DIR, "folder", 'd', "DIR", "directory of the CA (default ./pki)")                                   \
     X(DAYS, "days", 'D', "N", "how long the new certificate is valid")                                    \
     X(FORCE, "force", 'F', NULL, "continue although something exists or is in use")                       \
+    X(IN_MEMORY, "in-memory", 0, NULL, "accept a data directory that a reboot erases") \
     X(INTERFACE, "interface", 0, "NAME", "interface in the network to serve, on every node")              \
     X(NODES, "nodes", 0, "ADDRESSES", "addresses of 1, 3 or 5 hosts, separated by commas")             \
     X(CLUSTER_NAME, "cluster-name", 0, "NAME", "name of the new cluster (default office)")                \

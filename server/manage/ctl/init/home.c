@@ -10,8 +10,10 @@
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/common/pause.h"
 #include "server/manage/ctl/common/spawn.h"
+#include "server/manage/ctl/settings/settings.h"
 #include "server/services/home/remains.h"
 #include "server/services/json/member.h"
+#include "storage/disk_free.h"
 
 enum { DIR_MODE = 0750, POLL_MS = 100, START_WAIT_MS = 30000 };
 
@@ -77,6 +79,32 @@ int home_clear(void)
     const int error = remains_remove(&path);
 
     return error == 0 ? CTL_DONE : refuse(path, error);
+}
+
+bool home_is_in_memory(void)
+{
+    return disk_is_in_memory(access(NODE_HOME_DATA, F_OK) == 0 ? NODE_HOME_DATA : "/var/lib");
+}
+
+#define IN_MEMORY_TEXT \
+    NODE_HOME_DATA " is in memory, so a reboot would erase this node's leases, settings and keys"
+
+int home_check_disk(bool is_accepted)
+{
+    return is_accepted || !home_is_in_memory()
+               ? CTL_DONE
+               : ctl_fail(
+                     CTL_REFUSED,
+                     IN_MEMORY_TEXT "; next step: put it on a disk, or accept that on the set-up "
+                                    "page or by --in-memory");
+}
+
+int home_confirm_disk(const struct ctl_line *line)
+{
+    return home_check_disk(
+        line->values[CTL_OPTION_IN_MEMORY] != NULL ||
+        (home_is_in_memory() && ctl_is_interactive(line) &&
+         ctl_confirm(stdin, IN_MEMORY_TEXT ". Go on?", false)));
 }
 
 /* Returns 0 if no server waits. */

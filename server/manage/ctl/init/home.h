@@ -4,6 +4,7 @@
 #include "server/config/node_file.h"
 #include "server/config/node_home.h"
 #include "server/manage/ctl/cluster/as_owner.h"
+#include "server/manage/ctl/common/command.h"
 
 /* Makes this host a node that keeps its own files (server/config/node_home.h). The functions print
  * any error, and return the exit code. */
@@ -16,6 +17,15 @@ int home_check_unused(void);
 
 /* The same, and removes what an unfinished set-up has left. */
 int home_clear(void);
+
+/* Returns whether the data directory is, or would be, on a RAM disk. */
+bool home_is_in_memory(void);
+
+/* Refuses to make a node there, unless that @is_accepted. */
+int home_check_disk(bool is_accepted);
+
+/* The same for a command, which has an option for it, and asks on a terminal. */
+int home_confirm_disk(const struct ctl_line *line);
 
 /* Returns whether a server waits in the set-up mode. It takes a node.yaml as soon as it appears. */
 bool home_is_waiting(void);

@@ -261,6 +261,7 @@ int ctl_join(const struct ctl_line *line)
 
     int exit = home_clear();
 
+    exit = exit == CTL_DONE ? home_confirm_disk(line) : exit;
     exit = exit == CTL_DONE ? home_enter(&before) : exit;
     if (exit == CTL_DONE) {
         exit = join_cluster(&place, token);

@@ -30,6 +30,7 @@ static int restore_as_first_node(const struct ctl_line *line)
     /* Before it becomes the server's user, who may not be able to read the file. */
     exit = exit == CTL_DONE ? ctl_read_snapshot(line->arguments[0], &snapshot) : exit;
     exit = exit == CTL_DONE ? home_check_unused() : exit;
+    exit = exit == CTL_DONE ? home_confirm_disk(line) : exit;
     exit = exit == CTL_DONE ? snapshot_secrets_open(&snapshot, line, true) : exit;
     if (exit == CTL_DONE && line->values[CTL_OPTION_FORCE] == NULL) {
         exit = switch_over_check_alone(NULL);

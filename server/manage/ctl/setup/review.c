@@ -9,6 +9,7 @@
 #include "server/manage/admin/reservations/charset_json.h"
 #include "server/manage/admin/reservations/reservation_csv.h"
 #include "server/manage/ctl/api/settings_text.h"
+#include "server/manage/ctl/init/home.h"
 #include "server/manage/ctl/init/init_answers.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/setup/question.h"
@@ -17,7 +18,6 @@
 #include "server/manage/ctl/setup/switch_over.h"
 #include "server/manage/review/changes.h"
 #include "server/services/json/member.h"
-#include "storage/disk_free.h"
 
 /* --- warnings --- */
 
@@ -31,7 +31,7 @@ json_t *review_host(void)
 {
     json_t *warnings = json_array();
 
-    if (disk_is_in_memory(access(NODE_HOME_DATA, F_OK) == 0 ? NODE_HOME_DATA : "/var/lib")) {
+    if (home_is_in_memory()) {
         warn(
             warnings,
             json_string("The data of this node is in memory"),

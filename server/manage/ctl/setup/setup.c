@@ -243,6 +243,10 @@ int ctl_setup(const struct ctl_line *line)
     (void)unsetenv("LEASEHOLD_NODE"); /* all requests are for this host's node */
     (void)unsetenv("LEASEHOLD_SOCKET");
 
+    if (node_home_find() == NULL && home_confirm_disk(line) != CTL_DONE) {
+        return CTL_REFUSED;
+    }
+
     int exit = read_files(line, &files);
 
     if (exit == CTL_DONE) {

@@ -82,6 +82,7 @@ static int describe_host(struct step *s)
     }
     put(s, "links", list);
     put(s, "warnings", review_host());
+    put(s, "in_memory", json_boolean(home_is_in_memory()));
     put(s, "cluster", json_string(INIT_CLUSTER));
     if (s->trouble != TROUBLE_NONE) {
         put(s, "trouble", way_out_describe(s->trouble));
@@ -347,6 +348,12 @@ static int run_alone(int (*run)(struct step *s), struct step *s)
                    : ctl_fail(CTL_REFUSED, "%s; next step: %s", trouble_text(s->trouble), remedy);
     }
 
+    const bool makes_node = run == found || run == restore || run == join;
+
+    if (makes_node && home_check_disk(member_is_true(s->order, "in_memory")) != CTL_DONE) {
+        return CTL_REFUSED;
+    }
+
     const int lock = open(NODE_HOME_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
     if (lock < 0) {
@@ -355,8 +362,7 @@ static int run_alone(int (*run)(struct step *s), struct step *s)
     (void)flock(lock, LOCK_EX);
     former_files_settle(); /* those of a step that was killed */
 
-    const bool replaces =
-        s->trouble != TROUBLE_NONE && (run == found || run == restore || run == join);
+    const bool replaces = s->trouble != TROUBLE_NONE && makes_node;
     int exit = uploads_store(json_object_get(s->order, "files"), &s->files);
 
     s->files.charset = text_of(s, "charset", NULL);
