@@ -11,6 +11,7 @@
 
 #include "base/err.h"
 #include "base/log.h"
+#include "base/reader.h"
 #include "proto/command_codec.h"
 #include "replication/data_dir.h"
 #include "replication/dir_file.h"
@@ -63,18 +64,13 @@ static int open_scratch(const struct offline_node *node, struct store **ret_stor
     return r > 0 ? refuse(node, store_open_reason(r)) : r;
 }
 
-/* @build is store_pin_build(), or store_pin_build_backup() for an image that leaves the cluster. */
-static int build_image(
-    struct store *s,
-    int (*build)(struct store_pin *pin, uint8_t **ret_image, size_t *ret_n),
-    uint8_t **ret_image,
-    size_t *ret_n)
+static int build_image(struct store *s, uint8_t **ret_image, size_t *ret_n)
 {
     struct store_pin *pin = NULL;
     int r = store_pin_new(s, &pin);
 
     if (r == 0) {
-        r = build(pin, ret_image, ret_n);
+        r = store_pin_build(pin, ret_image, ret_n);
     }
     (void)store_pin_free(pin);
     return r;
@@ -192,23 +188,36 @@ static int lock(const struct offline_node *node, struct identity *id)
     return r > 0 ? refuse(node, identity_outcome_text(r)) : r;
 }
 
-/* Returns whether the stopped node may have given out spare addresses that its log lacks. */
-static bool has_lent_spares(
-    const struct offline_node *node, const struct store *s, uint64_t incarnation)
+/* Adds what the stopped node may have given out, and its log lacks. */
+static int build_backup(
+    const struct offline_node *node,
+    struct store *s,
+    uint64_t incarnation,
+    uint8_t **ret_image,
+    size_t *ret_n)
 {
     const struct stopped_run stopped = stopped_file_read(node->dir, incarnation);
-    uint8_t *buffer = NULL;
+    uint8_t *buffer = NULL, *binds = NULL;
     const struct loans_file loans = loans_file_read(node->dir, incarnation, &buffer);
+    struct store_pin *pin = NULL;
+    size_t n = 0;
+    int r = node->list_binds == NULL ? 0 : node->list_binds(loans.loans, &binds, &n);
 
+    if (r == 0) {
+        r = store_pin_new(s, &pin);
+    }
+    if (r == 0) {
+        store_pin_note_lent_spares(
+            pin,
+            loans.loans.n > 0 || loans.is_damaged ||
+                (stopped.has_lent_spare && stopped.id == store_run(s, node->node).id));
+        store_pin_add_loans(pin, bytes_of(binds, n));
+        r = store_pin_build_backup(pin, ret_image, ret_n);
+    }
+    (void)store_pin_free(pin);
+    free(binds);
     free(buffer);
-    return loans.loans.n > 0 || loans.is_damaged ||
-           (stopped.has_lent_spare && stopped.id == store_run(s, node->node).id);
-}
-
-static int build_lender_backup(struct store_pin *pin, uint8_t **ret_image, size_t *ret_n)
-{
-    store_pin_note_lent_spares(pin, true);
-    return store_pin_build_backup(pin, ret_image, ret_n);
+    return r;
 }
 
 int offline_save(const struct offline_node *node, uint8_t **ret_image, size_t *ret_n)
@@ -224,10 +233,7 @@ int offline_save(const struct offline_node *node, uint8_t **ret_image, size_t *r
         r = save(node, s);
     }
     if (r == 0) {
-        const bool has_lent = has_lent_spares(node, s, id.incarnation);
-
-        r = build_image(
-            s, has_lent ? build_lender_backup : store_pin_build_backup, ret_image, ret_n);
+        r = build_backup(node, s, id.incarnation, ret_image, ret_n);
     }
     (void)store_free(s);
     if (id.lock >= 0) {
@@ -266,21 +272,20 @@ static int require_empty(const struct offline_node *node)
     return is_empty ? 0 : refuse(node, "it is not empty: move it away, it may still be of use");
 }
 
-int offline_apply(const struct offline_node *node, struct store *s, struct command c)
+/* Applies @c of @origin at the cluster time @at. Returns what offline_apply() does. */
+static int apply(struct store *s, uint32_t origin, struct instant at, struct command c)
 {
+    static struct result results[BATCH_COMMANDS_MAX];
     struct bytes encoded = { NULL, 0 };
-    const struct batch batch = { .cluster_time = instant_add_ms(store_cluster_time(s), 1),
-                                 .n_commands = 1,
-                                 .commands = &encoded };
-    struct result *results = calloc(BATCH_COMMANDS_MAX, sizeof *results);
+    const struct batch batch = { .cluster_time = at, .n_commands = 1, .commands = &encoded };
     uint8_t *command = NULL, *data = NULL;
     bool is_skipped = false;
     int r = ERR_NOMEM;
 
-    c.origin = node->node;
+    c.origin = origin;
     c.boot_id = INT64_MAX; /* after each real start; the new cluster forgets it with the nodes */
-    c.sequence = 1;
-    if (results != NULL && command_encode_new(&c, &command, &encoded.n) == 0) {
+    c.sequence = store_applied_index(s) + 1;
+    if (command_encode_new(&c, &command, &encoded.n) == 0) {
         encoded.at = command;
         data = malloc(batch_encoded_size(&batch));
     }
@@ -293,20 +298,59 @@ int offline_apply(const struct offline_node *node, struct store *s, struct comma
 
         r = store_apply(s, &entry, results, &is_skipped);
     }
-    if (r == 0) {
-        r = results->outcome == OUTCOME_DONE ? store_commit(s) : OFFLINE_REFUSED;
-    }
     free(data);
     free(command);
-    free(results);
-    return r;
+    return r == 0 && results->outcome != OUTCOME_DONE ? OFFLINE_REFUSED : r;
 }
 
-static int amend(const struct offline_node *node, struct store *s, struct bytes image)
+int offline_apply(const struct offline_node *node, struct store *s, struct command c)
 {
-    const int r = store_restore(s, image);
+    const int r = apply(s, node->node, instant_add_ms(store_cluster_time(s), 1), c);
 
-    return r == 0 ? node->amend(node, s) : r;
+    return r == 0 ? store_commit(s) : r;
+}
+
+/* The client has the lease, whatever later settings say about its classes. */
+static int record_loan(struct store *s, uint32_t lender, struct instant at, struct command c)
+{
+    if (lender == 0 || (c.kind != COMMAND_BIND && c.kind != COMMAND_BIND6)) {
+        return ERR_CORRUPT;
+    }
+    *(c.kind == COMMAND_BIND ? &c.bind.settings_version : &c.bind6.settings_version) =
+        network_map_version(store_map(s));
+    return apply(s, lender, at, c);
+}
+
+/* Records the leases that the backup's node had given alone, as that node would have done with
+ * quorum. So the rules of the log refuse one that is outdated. */
+static int record_loans(struct store *s, struct backup_loans loans)
+{
+    const struct instant at = instant_add_ms(store_cluster_time(s), 1);
+    struct command_decoder *decoder = NULL;
+    struct reader from = reader_of(loans.binds);
+    int r = command_decoder_new(&decoder);
+
+    while (r >= 0 && from.rest.n > 0) {
+        const struct bytes bind = reader_take(&from, reader_u32(&from));
+        struct command c;
+
+        r = from.overrun || command_decode(decoder, bind, &c) != 0
+                ? ERR_CORRUPT
+                : record_loan(s, loans.node, at, c);
+    }
+    (void)command_decoder_free(decoder);
+    return r < 0 ? r : store_commit(s);
+}
+
+/* Fills @s with the last state of the old cluster. */
+static int load(const struct offline_node *node, struct store *s, struct bytes image)
+{
+    int r = store_restore(s, image);
+
+    if (r == 0) {
+        r = record_loans(s, store_backup_loans(image));
+    }
+    return r == 0 && node->amend != NULL ? node->amend(node, s) : r;
 }
 
 /* Makes the snapshot of the new cluster from @image. */
@@ -316,8 +360,8 @@ static int make_image(
     struct store *s = NULL;
     int r = open_scratch(node, &s);
 
-    if (r == 0 && node->amend != NULL) {
-        r = amend(node, s, image);
+    if (r == 0) {
+        r = load(node, s, image);
     }
     if (r == 0) {
         r = recluster(
@@ -329,7 +373,7 @@ static int make_image(
             "recovery", "server-duid=kept next=\"the settings name it: take it out of them\"");
     }
     if (r == 0) {
-        r = build_image(s, store_pin_build, ret_image, ret_n);
+        r = build_image(s, ret_image, ret_n);
     }
     (void)store_free(s);
     remove_scratch(node);
@@ -465,7 +509,7 @@ static int make_successor(
         r = refuse(node, "its cluster was never formed, so there is nothing to recover");
     }
     r = r == 0 ? recluster_survivor(s, &survivor) : r;
-    r = r == 0 ? build_image(s, store_pin_build, ret_image, ret_n) : r;
+    r = r == 0 ? build_image(s, ret_image, ret_n) : r;
     (void)store_free(s);
     remove_scratch(node);
     return r;

@@ -23,6 +23,8 @@ struct offline_node {
     int64_t alone_ms; /* likewise: for how long it has had no quorum; 0: not known */
     bool is_for_now;  /* likewise: the other members rejoin by themselves */
     bool is_damaged;  /* likewise: it cannot start, and may lack its identity or its log */
+    /* For offline_save(), or NULL: turns the saved loans into what store_pin_add_loans() takes. */
+    int (*list_binds)(struct bytes loans, uint8_t **ret_binds, size_t *ret_n);
     /* For offline_restore(), or NULL: may change the old cluster's state @s by offline_apply().
      * Returns 0 or ERR_*. */
     int (*amend)(const struct offline_node *node, struct store *s);
@@ -37,9 +39,10 @@ enum offline_outcome {
 };
 
 /*
- * Makes a backup of all that the node has stored: its database and its whole log, including entries
- * not known to be committed. Like every backup, it shows no secrets. Locks the data directory
- * meanwhile, and leaves it unchanged except for a temporary database. The caller owns the image.
+ * Makes a backup of all that the node has stored: its database, its saved loans, and its whole log,
+ * including entries not known to be committed. Like every backup, it shows no secrets. Locks the
+ * data directory meanwhile, and leaves it unchanged except for a temporary database. The caller
+ * owns the image.
  * Returns 0, ERR_* or OFFLINE_REFUSED.
  */
 int offline_save(const struct offline_node *node, uint8_t **ret_image, size_t *ret_n);

@@ -110,7 +110,7 @@ struct member {
     struct member_network networks[NETWORKS_MAX];
 };
 
-/* Returns whether the files of other programs, and not the size of its disk, set the limit of @m. */
+/* Returns whether other programs' files, and not the size of its disk, set the limit of @m. */
 static inline bool status_is_crowded(const struct member *m)
 {
     return m->database_limit < m->crowded_below;

@@ -128,6 +128,7 @@ add_library(store STATIC
   state/audit.c
   state/audit_fields.c
   state/backup_secrets.c
+  state/missing.c
   state/deferral.c
   state/digest.c
   state/forecast.c

@@ -22,11 +22,28 @@ struct backup_key {
     uint8_t key[BACKUP_KEY_SIZE];   /* derived from that and the passphrase */
 };
 
+struct store;
 struct store_pin;
+
+/* Returns the account whose password is the passphrase. That is empty if an operator has set one,
+ * and NULL if there is no key. */
+const char *store_backup_account(const struct store *s);
 
 /* Has the backup say whether its node has given out spare addresses that the rows lack. A restore
  * then keeps the spare addresses held, as a recovery does. */
 void store_pin_note_lent_spares(struct store_pin *p, bool has_lent);
+
+/* Has the backup keep the leases that its node has given, and that the rows lack: for each a 32-bit
+ * length, and the encoded Bind or Bind6 that records it. It borrows @binds until it is built. */
+void store_pin_add_loans(struct store_pin *p, struct bytes binds);
+
+struct backup_loans {
+    uint32_t node; /* which has given them */
+    struct bytes binds;
+};
+
+/* Returns those of @image, from which it borrows. */
+struct backup_loans store_backup_loans(struct bytes image);
 
 /* Like store_pin_build(). It returns only a backup that has passed store_backup_check(), and
  * otherwise ERR_CORRUPT. After any damage, the next start rebuilds the database. */

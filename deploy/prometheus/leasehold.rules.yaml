@@ -63,6 +63,11 @@ groups:
         labels: {id: data-in-memory}
         annotations: *told
       - alert: LeaseholdWarning
+        expr: max without (instance, text) (leasehold_alert{severity="warning", id="secrets-missing"}) == 1
+        for: 60m
+        labels: {id: secrets-missing}
+        annotations: *told
+      - alert: LeaseholdWarning
         expr: max without (instance, text) (leasehold_alert{severity="warning", id="receivers-differ"}) == 1
         for: 10m
         labels: {id: receivers-differ}

@@ -53,8 +53,7 @@ static void make(struct app *a, char ret_error[BACKUP_ERROR_MAX])
     int r = store_pin_open(a->database, &pin);
 
     if (r == 0) {
-        store_pin_note_lent_spares(pin, b->job.has_lent_spares);
-        r = store_pin_build_backup(pin, &image, &n);
+        r = lent_build_backup(&b->job.lent, pin, &image, &n);
     }
     b->job.n_damaged_rows = r == 0 ? store_pin_count_damaged(pin) : 0;
     b->job.n_damaged_files = 0;
@@ -105,6 +104,7 @@ static void after_job(uv_work_t *work, int status)
 
     (void)status;
     b->is_working = false;
+    free(b->job.lent.binds);
     follow(&b->daily, b->dir);
     b->daily.record = b->job.record;
     if (b->job.record.error[0] != '\0') {
@@ -148,6 +148,9 @@ static void begin_job(struct app *a)
                                        .reserve = budget.reserve + budget.wal };
     b->work.data = a;
     b->is_working = uv_queue_work(&a->loop, &b->work, run_job, after_job) == 0;
+    if (!b->is_working) {
+        free(b->job.lent.binds);
+    }
 }
 
 static void tend_daily(struct app *a)
@@ -155,8 +158,7 @@ static void tend_daily(struct app *a)
     struct app_backup *b = &a->backup;
 
     follow(&b->daily, b->dir);
-    if (is_due(a)) {
-        b->job.has_lent_spares = lent_has_spare(a->exchanges);
+    if (is_due(a) && lent_copy(a->exchanges, &b->job.lent) == 0) {
         begin_job(a);
     }
 }

@@ -23,6 +23,7 @@
 #include "server/dhcp/policy/peer_addresses.h"
 #include "server/manage/admin/admin.h"
 #include "server/manage/admin/http/file_stamp.h"
+#include "server/manage/admin/leases/lent.h"
 #include "server/manage/admin/status/outage.h"
 #include "server/services/backup/daily.h"
 #include "server/services/dns/answer/nameserver.h"
@@ -63,7 +64,7 @@ struct app_backup {
     struct { /* the worker's */
         struct backup_record record;
         struct daily_room room;
-        bool has_lent_spares;
+        struct lent_copy lent;
         unsigned n_damaged_rows, n_damaged_files;
     } job;
 };

@@ -21,6 +21,13 @@ const struct backup_key *backup_secrets_key(const struct store *s)
     return (const struct backup_key *)row->hidden.at;
 }
 
+const char *store_backup_account(const struct store *s)
+{
+    const struct cluster_secret *row = store_secret(s, BACKUP_KEY_KIND, BACKUP_KEY_NAME);
+
+    return row == NULL ? NULL : (const char *)row->shown.at;
+}
+
 bool backup_secrets_include(struct bytes kind)
 {
     static const char *const kinds[] = {

@@ -18,9 +18,11 @@
  * difference to the first of the previous row. That makes most of them small and repetitive. Reader
  * and writer both stream, and need memory only for the compressed image and one row.
  *
- * The sealed part of a backup is a skippable frame (RFC 8878 3.1.2) after the rows: the salt, and
+ * After the rows, a backup may have readable parts, each in a skippable frame (RFC 8878 3.1.2).
+ *
+ * The sealed part of a backup is such a frame too, and the last one: the salt, and
  * then, encrypted, the header for all rows and a second zstd frame. Its tag covers all before it.
- * Unsealing puts that header and both frames together.
+ * Unsealing puts that header and all frames together.
  *
  * `has_lent_spares` is stored as the Content_Checksum_flag of the first frame (RFC 8878 3.1.1.1.1).
  * The header has no room for it, and this bit keeps the backup readable for older versions.
@@ -36,6 +38,15 @@ struct image_header {
     bool has_lent_spares; /* see store_pin_note_lent_spares() */
 };
 
+/* The number of a kind of skippable frame. */
+enum image_part {
+    IMAGE_PART_SECRET_NAMES = 1, /* storage/store_missing.h */
+    IMAGE_PART_LOANS = 2,        /* see store_pin_add_loans() */
+};
+
+/* Finds a readable @part of @image. Returns false if there is none. */
+bool image_part(struct bytes image, enum image_part part, struct bytes *ret_content);
+
 struct image_writer;
 
 int image_writer_new(struct image_writer **ret_writer, const struct image_header *header);
@@ -45,6 +56,11 @@ struct image_writer *image_writer_free(struct image_writer *w);
  * 0 or ERR_NOMEM. */
 int image_writer_row(
     struct image_writer *w, uint8_t table, struct db *db, enum db_statement s, unsigned n_later);
+
+/* Ends the readable rows, and appends @part, whose content is @head and @body. Returns 0 or
+ * ERR_NOMEM. */
+int image_writer_part(
+    struct image_writer *w, enum image_part part, struct bytes head, struct bytes body);
 
 /* Has all further rows sealed with @key, which must outlive @w. @whole is the header that counts
  * them too. Returns 0 or ERR_NOMEM. */

@@ -17,6 +17,7 @@ enum {
     IMAGE_HEADER_MAX = 8 + 2 + 2 + 2 + CLUSTER_NAME_MAX + 7 * 8,
     IMAGE_CHECKSUM = 8,
     IMAGE_SEALED_MAGIC = 0x502a4d18, /* of zstd's first kind of skippable frame */
+    IMAGE_PART_SHIFT = 24,           /* an enum image_part is added to its first byte */
     IMAGE_SEALED_HEADER = 8,         /* that, and a little-endian length */
     IMAGE_ROW_HEADER = 5,            /* table number, length of what follows */
     IMAGE_VALUE_HEADER = 9, /* the longest header of a value: kind and length, or a whole integer */
@@ -31,6 +32,11 @@ enum image_kind {
     IMAGE_BLOB = 2,
     IMAGE_TEXT = 3,
 };
+
+static inline uint32_t image_magic_of(enum image_part part)
+{
+    return IMAGE_SEALED_MAGIC + ((uint32_t)part << IMAGE_PART_SHIFT);
+}
 
 /* State of the delta encoding of integers. */
 struct image_integers {

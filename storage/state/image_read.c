@@ -277,15 +277,17 @@ int image_row_bind(
     return 0;
 }
 
-/* ---- The sealed part */
+/* ---- The parts of a backup */
 
 struct parts {
     size_t n_header;
-    struct bytes rows, salt, sealed;
+    struct bytes rows; /* all frames before the one that was found */
+    struct bytes salt, sealed;
 };
 
-/* Returns false if @image has no sealed part. */
-static bool split(struct bytes image, struct parts *ret)
+/* Finds the skippable frame with @magic. Returns false if @image has none. */
+static bool find_frame(
+    struct bytes image, uint32_t magic, struct parts *ret, struct bytes *ret_content)
 {
     struct image_header header;
     struct bytes frames = { 0 };
@@ -294,19 +296,56 @@ static bool split(struct bytes image, struct parts *ret)
         read_header(bytes_slice(image, 0, image.n - IMAGE_CHECKSUM), &header, &frames) != 0) {
         return false;
     }
-
-    struct reader from = reader_of(frames);
-    const size_t n_rows = ZSTD_findFrameCompressedSize(frames.at, frames.n);
-
-    if (ZSTD_isError(n_rows)) {
-        return false;
-    }
     ret->n_header = image.n - IMAGE_CHECKSUM - frames.n;
-    ret->rows = reader_take(&from, n_rows);
-    if (reader_u32(&from) != IMAGE_SEALED_MAGIC) {
+    for (struct reader from = reader_of(frames); from.rest.n > 0;) {
+        const size_t n = ZSTD_findFrameCompressedSize(from.rest.at, from.rest.n);
+
+        if (ZSTD_isError(n) || n > from.rest.n) {
+            return false;
+        }
+        ret->rows = bytes_slice(frames, 0, frames.n - from.rest.n);
+
+        struct reader frame = reader_of(reader_take(&from, n));
+
+        if (reader_u32(&frame) == magic) {
+            (void)reader_u32(&frame); /* its length */
+            *ret_content = frame.rest;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool image_part(struct bytes image, enum image_part part, struct bytes *ret_content)
+{
+    struct parts unused;
+
+    return find_frame(image, image_magic_of(part), &unused, ret_content);
+}
+
+struct backup_loans store_backup_loans(struct bytes image)
+{
+    struct bytes content = { 0 };
+
+    (void)image_part(image, IMAGE_PART_LOANS, &content);
+
+    struct reader from = reader_of(content);
+    const uint32_t node = reader_u32(&from);
+
+    return (struct backup_loans){ node, from.overrun ? bytes_of_text("") : from.rest };
+}
+
+/* Returns false if @image has no sealed part. */
+static bool split(struct bytes image, struct parts *ret)
+{
+    struct bytes content;
+
+    if (!find_frame(image, IMAGE_SEALED_MAGIC, ret, &content)) {
         return false;
     }
-    (void)reader_u32(&from); /* its length: it is the last frame */
+
+    struct reader from = reader_of(content);
+
     ret->salt = reader_take(&from, BACKUP_SALT_SIZE);
     ret->sealed = from.rest;
     return !from.overrun;

@@ -26,6 +26,7 @@ struct image_writer {
     uint64_t first_integer;       /* of the previous row */
     const struct backup_key *key; /* seals the output from `n_open` on; or NULL */
     size_t n_open;
+    bool has_ended_rows; /* their frame is complete */
 };
 
 struct image_writer *image_writer_free(struct image_writer *w)
@@ -231,11 +232,39 @@ int image_writer_row(
     return compress(w, bytes_of(w->row, IMAGE_ROW_HEADER + columns.n), ZSTD_e_continue);
 }
 
+static int end_rows(struct image_writer *w)
+{
+    const int r = w->has_ended_rows ? 0 : compress(w, (struct bytes){ .n = 0 }, ZSTD_e_end);
+
+    w->has_ended_rows = true;
+    return r;
+}
+
+int image_writer_part(
+    struct image_writer *w, enum image_part part, struct bytes head, struct bytes body)
+{
+    const size_t n = head.n + body.n;
+
+    if (end_rows(w) != 0 || reserve_out(w, IMAGE_SEALED_HEADER + n) != 0) {
+        return ERR_NOMEM;
+    }
+
+    struct writer to = writer_of(w->out + w->n_out, IMAGE_SEALED_HEADER + n);
+
+    writer_u32(&to, image_magic_of(part));
+    writer_u32(&to, bswap_32((uint32_t)n));
+    writer_bytes(&to, head);
+    writer_bytes(&to, body);
+    w->n_out += to.n;
+    return 0;
+}
+
 int image_writer_begin_sealed(
     struct image_writer *w, const struct image_header *whole, const struct backup_key *key)
 {
-    const int r = compress(w, (struct bytes){ .n = 0 }, ZSTD_e_end);
+    const int r = end_rows(w);
 
+    w->has_ended_rows = false;
     w->key = key;
     w->n_open = w->n_out;
     return r == 0 ? write_header(w, whole) : r;
@@ -268,7 +297,7 @@ static int seal(struct image_writer *w)
 
 int image_writer_done(struct image_writer *w, uint8_t **ret_image, size_t *ret_n)
 {
-    int r = compress(w, (struct bytes){ .n = 0 }, ZSTD_e_end);
+    int r = end_rows(w);
 
     if (r == 0 && w->key != NULL) {
         r = seal(w);

@@ -11,6 +11,7 @@ struct store_pin {
     struct digest stored;
     bool has_head; /* pin_read_head() has run */
     bool has_lent_spares;
+    struct bytes loans; /* see store_pin_add_loans() */
     unsigned n_damaged; /* rows that its image lacks, or that a restore must repair */
 };
 

@@ -8,6 +8,7 @@
 #include "base/own.h"
 #include "storage/lease/hold.h"
 #include "storage/state/audit_fields.h"
+#include "storage/state/backup_secrets.h"
 #include "storage/state/image.h"
 #include "storage/state/longest_hold.h"
 #include "storage/state/restored_spares.h"
@@ -355,6 +356,7 @@ int recluster(
             : r;
     r = r == 0 ? begin_series(s, id, 1) : r;
     r = r == 0 ? record_restore(s, saved) : r;
+    r = r == 0 ? backup_secrets_note_missing(s, image) : r;
     r = r == 0 ? forget_nodes(s, id) : r;
     return r == 0 ? store_commit(s) : r;
 }

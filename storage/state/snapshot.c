@@ -7,6 +7,7 @@
 #include "base/own.h"
 #include "base/priority.h"
 #include "base/reader.h"
+#include "base/writer.h"
 #include "storage/db/binding_index.h"
 #include "storage/db/set_aside.h"
 #include "storage/state/backup_secrets.h"
@@ -84,6 +85,29 @@ static int write_tables(struct writing *w, bool of_sealed_part)
     return r;
 }
 
+/* Writes what a restore needs beside the rows. Below its level, an older version may have to open
+ * the backup, and would not find the sealed part behind the names. */
+static int write_notes(struct writing *w)
+{
+    const struct store *s = w->pin->state;
+    char text[SECRET_PART_MAX];
+    struct strbuf names = strbuf_of(text, sizeof text);
+    uint8_t node[sizeof s->meta.node];
+    struct writer head = writer_of(node, sizeof node);
+    int r = 0;
+
+    if (store_has(s, FEATURE_SAFE_DEFAULTS)) {
+        backup_secrets_list(s, &names);
+        r = image_writer_part(
+            w->to, IMAGE_PART_SECRET_NAMES, bytes_of_text(""), bytes_of(text, names.n));
+    }
+    if (r != 0 || w->pin->loans.n == 0) {
+        return r;
+    }
+    writer_u32(&head, s->meta.node);
+    return image_writer_part(w->to, IMAGE_PART_LOANS, writer_done(&head), w->pin->loans);
+}
+
 /* Writes every table, and checks the rows against the digest. */
 static int write_parts(struct writing *w)
 {
@@ -111,6 +135,9 @@ static int write_parts(struct writing *w)
     int r = image_writer_new(&w->to, &header);
 
     r = r == 0 ? write_tables(w, false) : r;
+    if (r == 0 && w->purpose == FOR_BACKUP) {
+        r = write_notes(w);
+    }
     if (r == 0 && key != NULL) {
         header.digest = state_digest_without_secrets(s, stored, backup_secrets_include);
         r = image_writer_begin_sealed(w->to, &header, key);
@@ -180,6 +207,11 @@ int store_pin_build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
 void store_pin_note_lent_spares(struct store_pin *p, bool has_lent)
 {
     p->has_lent_spares = has_lent;
+}
+
+void store_pin_add_loans(struct store_pin *p, struct bytes binds)
+{
+    p->loans = binds;
 }
 
 int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)

@@ -99,11 +99,15 @@ def test_a_daily_backup_brings_every_secret_back_with_its_passphrase_and_none_wi
 
         result = restore()
         assert (result["sealed"], result["secrets"], result["missing"]) == (True, [], ALL_KINDS)
-        assert ask(node, "GET", "/v1/status", token)[0] == 401 and not node.sql("select 1 from secret")
+        assert ask(node, "GET", "/v1/status", token)[0] == 401
+        assert node.sql("select cast(kind as text) from secret") == [("missing",)]
+        assert any("no receivers (phone), accounts (desk), tokens (monitor), TSIG keys (updater), single sign-on" in alert["text"]
+                   for alert in node.status()["alerts"])
 
         (tmp_path / "words.txt").write_text(f"{PASSPHRASE}\r\n", encoding="utf-16")  # as Notepad may save it
         opened = ("--passphrase-file", tmp_path / "words.txt")
         result = restore(*opened)
+        assert not node.status()["missing_secrets"]
         assert not result["missing"] and {" ".join(secret.values()) for secret in result["secrets"]} == {
             "account desk operate", "token monitor read", "receiver phone", "tsig-key updater", "sign-in provider",
             "backup passphrase"}

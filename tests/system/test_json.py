@@ -85,6 +85,7 @@ COMMANDS = [
     ("sign-in remove", {"index"}),
     ("snapshot passphrase set", {"index"}),
     ("snapshot passphrase remove", {"index"}),
+    ("snapshot missing dismiss", REFUSED),  # nothing is missing
     ("snapshot save {folder}/backup", {"cluster", "index", "digest", "bytes"}),
     ("snapshot rotate {folder} --config {config}", {"file", "bytes", "deleted"}),
     ("snapshot revert {folder}/backup --yes", {"saved_at", "counts", "changes", "review"}),

@@ -39,6 +39,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("putReceiver", "412"), ("putProvider", "412"),  # two changes at once: component.secrets
              ("addDnsKeys", "409"), ("removeDnsKey", "409"),  # a low level
              ("setBackupPassphrase", "409"), ("removeBackupPassphrase", "409"),  # likewise
+             ("dismissMissingSecrets", "200"),  # test_restore
              ("syncNames", "409"),  # a cluster below the feature level of names
              ("rejoinNode", "200")}  # one that waits outside: test_safety
 SELDOM = {"408", "429", "500", "503", "504"}  # a slow, stopped or damaged node; 429: test_https
@@ -171,6 +172,7 @@ REQUESTS = [
     ("GET", "/v1/snapshot", None, {}, 200),
     ("PUT", "/v1/snapshot/passphrase", {"passphrase": "ten letters"}, {}, 200),
     ("PUT", "/v1/snapshot/passphrase", {}, {}, 400),
+    *(("DELETE", f"/v1/snapshot/missing{query}", None, {}, status) for query, status in (("?x", 400), ("", 404))),
     *(("DELETE", f"/v1/snapshot/passphrase{query}", None, {}, status) for query, status in (("?x", 400), ("", 200), ("", 404))),
     *(("POST", f"/v1/{name}:revert?all=yes", None, {}, 400) for name in ("snapshot", "backups/backup")),
     ("POST", "/v1/snapshot:revert", "no backup", {}, 422),

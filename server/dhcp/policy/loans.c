@@ -260,6 +260,54 @@ int loans_decode(struct loans *t, struct bytes encoded, struct instant until, ui
     return rv;
 }
 
+/* ---- For a backup */
+
+static bool is_lacking(const struct loan *l, struct instant now)
+{
+    return l->state == LOAN_UNRECORDED && instant_before(now, l->until);
+}
+
+int loans_list_binds(const struct loans *t, struct instant now, uint8_t **ret_binds, size_t *ret_n)
+{
+    size_t size = 0;
+
+    for (const struct loan *l = loans_next(t, NULL); l != NULL; l = loans_next(t, l)) {
+        size += is_lacking(l, now) ? sizeof(uint32_t) + l->n_bind : 0;
+    }
+    *ret_binds = size == 0 ? NULL : malloc(size);
+    *ret_n = 0;
+    if (*ret_binds == NULL) {
+        return size == 0 ? 0 : ERR_NOMEM;
+    }
+
+    struct writer w = writer_of(*ret_binds, size);
+
+    for (const struct loan *l = loans_next(t, NULL); l != NULL; l = loans_next(t, l)) {
+        if (is_lacking(l, now)) {
+            writer_u32(&w, (uint32_t)l->n_bind);
+            writer_bytes(&w, bytes_of(l->bind, l->n_bind));
+        }
+    }
+    *ret_n = w.n;
+    return 0;
+}
+
+int loans_list_saved_binds(struct bytes encoded, uint8_t **ret_binds, size_t *ret_n)
+{
+    struct loans *t = NULL;
+    uint64_t seed = 0;
+    int r = loans_new(&t);
+
+    if (r == 0) {
+        r = loans_decode(t, encoded, INSTANT_NEVER, &seed);
+    }
+    if (r == 0) {
+        r = loans_list_binds(t, (struct instant){ 0 }, ret_binds, ret_n);
+    }
+    (void)loans_free(t);
+    return r;
+}
+
 /* ---- The lender */
 
 bool lender_owns(const struct lender *l, const struct lease_period *t)

@@ -84,6 +84,13 @@ int loans_encode(const struct loans *t, uint64_t seed, uint8_t **ret_bytes, size
  * proposed is uncertain. Returns 0, ERR_NOMEM or ERR_CORRUPT. */
 int loans_decode(struct loans *t, struct bytes encoded, struct instant until, uint64_t *seed);
 
+/* Lists the Binds of the unrecorded loans that run at @now, as store_pin_add_loans() takes them.
+ * The caller frees *@ret_binds, which is NULL if there are none. Returns 0 or ERR_NOMEM. */
+int loans_list_binds(const struct loans *t, struct instant now, uint8_t **ret_binds, size_t *ret_n);
+
+/* The same for all that loans_encode() has stored. May also return ERR_CORRUPT. */
+int loans_list_saved_binds(struct bytes encoded, uint8_t **ret_binds, size_t *ret_n);
+
 /* This node as a lender to one client. */
 struct lender {
     const struct loans *loans;

@@ -85,6 +85,7 @@ add_library(admin STATIC
   common/feature_level.c
   common/handler.c
   common/loop_read.c
+  common/missing_secrets.c
   common/node_hosts.c
   common/node_hosts_collect.c
   common/phrase.c

@@ -16,6 +16,7 @@
 #include "server/manage/admin/cluster/sql_export.h"
 #include "server/manage/admin/common/call.h"
 #include "server/manage/admin/common/destinations.h"
+#include "server/manage/admin/common/missing_secrets.h"
 #include "server/manage/admin/http/certificate.h"
 #include "server/manage/admin/http/http.h"
 #include "server/manage/admin/http/listen.h"
@@ -38,6 +39,7 @@ struct admin {
     struct http *service_https; /* the same at the service address; or NULL */
     struct tokens *tokens;
     struct account_keeper *accounts;
+    struct missing_keeper missing;
     struct sessions *sessions;
     struct oidc *oidc;
     struct notifier *notifier; /* NULL until there is a destination */
@@ -257,6 +259,7 @@ void admin_tick(struct admin *a)
         tell_time(a->tokens, &a->sources);
         account_keeper_tick(a->accounts);
     }
+    missing_secrets_tick(&a->missing, &a->sources, now);
     (void)start_notifier(a); /* the next tick tries again */
     outage_tick(&a->sources);
     if (!instant_before(now, a->next_sweep)) {
@@ -290,6 +293,7 @@ struct admin *admin_free(struct admin *a)
     a->oidc = oidc_free(a->oidc);
     a->sessions = sessions_free(a->sessions);
     store_watch_tokens(a->sources.store, NULL, NULL);
+    replica_cancel(a->sources.replica, &a->missing.proposal);
     a->accounts = account_keeper_free(a->accounts);
     a->tokens = tokens_free(a->tokens);
     certificate_close();

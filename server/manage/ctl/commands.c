@@ -464,10 +464,11 @@ const struct ctl_command ctl_commands[] = {
     },
     {
         .name = "snapshot passphrase set",
-        .text = "let backups keep accounts, tokens and other secrets, sealed",
+        .text = "choose the passphrase under which backups keep accounts and other secrets",
         .more = "It asks for the passphrase, or reads one line from standard input. All nodes then "
                 "seal their backups by themselves, and only a restore needs it. Keep it outside "
-                "the cluster: nobody can read it back. Earlier backups do not change.",
+                "the cluster: nobody can read it back. Earlier backups do not change.\n\n"
+                "Until then, the password of the cluster's first admin is the passphrase.",
         .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_snapshot_passphrase,
     },
@@ -476,6 +477,13 @@ const struct ctl_command ctl_commands[] = {
         .request = REQUEST(remove_backup_passphrase),
         .done = "removed",
         .more = "Earlier backups keep theirs, under their passphrase.",
+        .options = OPTIONS(API, OPT(JSON)),
+    },
+    {
+        .name = "snapshot missing dismiss",
+        .request = REQUEST(dismiss_missing_secrets),
+        .done = "dismissed",
+        .more = "Use it if you do not need what leasehold status still names.",
         .options = OPTIONS(API, OPT(JSON)),
     },
     {
@@ -506,7 +514,8 @@ const struct ctl_command ctl_commands[] = {
                 "remaining nodes, and run it on a host without a node. That becomes node 1, at its "
                 "main address or at --address, and starts. It refuses while another DHCP server "
                 "answers, unless you add --force. Then add the others with node invite.\n\n"
-                "Accounts, tokens and other secrets come back with the passphrase of the backup. A "
+                "Accounts, tokens and other secrets come back with the passphrase of the backup, "
+                "which is the first admin's password unless you have set another. A "
                 "terminal asks for it; otherwise add --passphrase-file. After a wrong passphrase "
                 "or an interruption, run the command again.\n\n"
                 "With an offline CA, restore the same FILE on every member of the new cluster, and "

@@ -24,6 +24,7 @@ export const nodesTitle = () => (isSingle() ? "Node" : "Cluster");
 /** @type {Record<string, string>} */
 const TITLES = {
   activity: "Activity",
+  backups: "Backups",
   machines: "Clients",
   names: "DNS",
   networks: "Networks",

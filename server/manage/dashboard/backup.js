@@ -24,6 +24,8 @@ const KEPT_MS = 60000; // the browser needs the file's URL until it has begun to
  * @property {Member[]} members
  * @property {string | null} backup_error of this node
  * @property {boolean} backups_sealed
+ * @property {string | null} backups_account
+ * @property {object[]} missing_secrets
  * @property {boolean} majority
  * @property {{backups: string | null}} verdict
  */
@@ -98,7 +100,8 @@ function row(m, error) {
  * @param {Status} status
  */
 export function backupFacts(status) {
-  return [status.backup_error, status.backups_sealed, status.verdict.backups,
+  return [status.backup_error, status.backups_sealed, status.backups_account,
+    status.missing_secrets, status.verdict.backups,
     status.members.map((m) => [m.backup_saved_ms, m.backup_failed])];
 }
 

@@ -1,4 +1,5 @@
-// Sets the passphrase under which backups keep accounts, tokens and other secrets.
+// Sets the passphrase under which backups keep accounts, tokens and other secrets, and dismisses
+// what a restore without it has left missing.
 
 import { ask, may } from "./ask.js";
 import { button, h } from "./dom.js";
@@ -10,6 +11,8 @@ const PATH = "/v1/snapshot/passphrase";
  * The parts of GET /v1/status that this module reads.
  * @typedef {object} Status
  * @property {boolean} backups_sealed
+ * @property {string | null} backups_account whose password is the passphrase
+ * @property {{ kind: string, name: string | null }[]} missing_secrets
  * @property {boolean} majority
  * @property {{ backup_saved_ms: number }[]} members
  */
@@ -20,7 +23,7 @@ function set() {
     h("input", { type: "password", autocomplete: "new-password", required: true }));
   propose({
     title: "Set a passphrase for backups",
-    says: ["Backups then keep accounts, tokens, receivers, TSIG keys and single sign-on, sealed. "
+    says: ["Backups keep accounts, tokens, receivers, TSIG keys and single sign-on under it. "
       + "Only a restore asks for it.",
     "Take five random words, and write them down. Nobody can read them back."],
     fields: [field("Passphrase", { name: "passphrase" }, first),
@@ -50,8 +53,14 @@ function remove() {
 }
 
 /** @param {Status} status */
-export function passphraseRow({ backups_sealed: isSealed, majority }) {
+export function passphraseRow({ backups_sealed: isSealed, backups_account: account, majority }) {
   const mayChange = may("admin") && majority;
+  if (account) {
+    return h("p", { class: "row" },
+      h("span", {}, `To restore accounts and receivers, you need the password that ${account} had `
+        + "on the day of the backup."),
+      mayChange && button("Set a passphrase", set));
+  }
   if (isSealed) {
     return h("p", { class: "row" },
       h("span", {}, "Backups keep accounts and other secrets under a passphrase."),
@@ -60,6 +69,25 @@ export function passphraseRow({ backups_sealed: isSealed, majority }) {
   return h("p", { class: "row" }, h("span", {}, "Backups lack accounts, tokens and receivers."),
     mayChange && button("Set a passphrase", set));
 }
+
+function dismiss() {
+  propose({
+    title: "Do without what the restore has left missing?",
+    says: ["The alert ends, and nothing else changes."],
+    verb: "Do without it",
+    act: async () => {
+      await ask("/v1/snapshot/missing", { method: "DELETE" });
+      return { told: "The alert is dismissed." };
+    },
+  });
+}
+
+/** @param {Status} status */
+export const missingRow = ({ missing_secrets: missing, majority }) => missing.length > 0
+  && h("p", { class: "row" },
+    h("span", {}, "Missing since the restore: ",
+      missing.map(({ kind, name }) => (name ? `${kind} ${name}` : kind)).join(", "), "."),
+    may("admin") && majority && button("Dismiss", dismiss));
 
 /**
  * Whether the home page advises one: from the first backup on, and to those who can set it.

@@ -2,7 +2,7 @@
 
 import { ask, may } from "./ask.js";
 import { backupFacts, download, downloadNew, lastBackups } from "./backup.js";
-import { passphraseRow } from "./backup_passphrase.js";
+import { missingRow, passphraseRow } from "./backup_passphrase.js";
 import { button, h } from "./dom.js";
 import { nodeName } from "./nodes.js";
 import { revertButton, revertSection } from "./revert.js";
@@ -60,7 +60,7 @@ export function render({ backups }) {
     may("admin") && button("Download a backup", () => downloadNew(status.cluster), "main"));
   return { title: "Backups", content: [
     lead,
-    h("div", { class: "tips" }, passphraseRow(status)),
+    h("div", { class: "tips" }, missingRow(status), passphraseRow(status)),
     part("Daily backups", lastBackups(status)),
     backups?.length > 0 && part(`Kept on ${nodeName(status.node)}`,
       h("ul", { class: "card tokens accounts" }, backups.map(item))),
@@ -68,7 +68,7 @@ export function render({ backups }) {
       revertSection(),
       part("Restore a backup", h("div", { class: "stack" },
         h("p", {}, "Leases and settings go back to that day. Accounts, tokens and receivers come "
-          + "back if the backup has a passphrase. Clients get no answer in between."),
+          + "back with the passphrase. Clients get no answer in between."),
         h("ol", { class: "steps" }, restoreSteps().map((step) => h("li", {}, step)))))),
   ] };
 }

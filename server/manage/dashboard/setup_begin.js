@@ -161,7 +161,8 @@ function showNew() {
     const { elsewhere } = await node.begin("found", { cluster: name });
     return elsewhere ? screen("The node is set up", elsewhere) : changed();
   };
-  screen("Create your account", "You sign in with it here, and on any node that you add.",
+  screen("Create your account", "You sign in with it here, and on any node that you add. Keep the "
+    + "password safe: you also need it to restore a backup.",
     form({ verb: "Create the account", doing: "The node is starting...", work, beside: back() },
       node.account,
       folded("Name and address",
@@ -192,7 +193,8 @@ function showRestore() {
   const doing = "Looking for other DHCP servers, then restoring...";
   screen("Restore a backup",
     "Settings and leases come back. With the backup's passphrase, so do accounts, tokens and "
-      + "notifications. Without it, choose a new password here.",
+      + "notifications. It is your password from the set-up, unless you have set another. Without "
+      + "it, choose a new password here.",
     form({ verb: "Restore and serve", doing, work, beside: back() },
       backup.rows,
       field("Passphrase, if it has one", { name: "passphrase" }, passphrase), node.account,

@@ -37,7 +37,7 @@ function advice({ sealed, missing }) {
       "Remove those that you have removed since. Passwords are those of that day.");
   }
   return warning(sealed ? "You gave no passphrase." : "This backup was made without a passphrase.",
-    "Add again what you had. Then set a passphrase on the page Backups, so that backups keep it.");
+    "Add again what you had. Later backups keep it, and your new password opens them.");
 }
 
 /**

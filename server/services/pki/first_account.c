@@ -2,6 +2,7 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -19,16 +20,20 @@ const char *first_account_write(const char *data_dir, const char *name, const ch
     char hash[PASSWORD_HASH_MAX];
     char line[sizeof(struct first_account) + 1];
     char path[PATH_MAX];
+    struct backup_key key;
 
     why = why != NULL ? why : password_check(name, password);
     if (why != NULL) {
         return why;
     }
-    if (!password_hash(password, hash)) {
+    if (!password_hash(password, hash) || !password_make_key(password, &key)) {
         return "there is too little free memory to store the password";
     }
-    (void)snprintf(line, sizeof line, "%s %s\n", name, hash);
-    return file_replace(path_in(data_dir, path), bytes_of_text(line), options) == 0
+
+    const size_t n = (size_t)snprintf(line, sizeof line, "%s %s\n", name, hash);
+
+    memcpy(line + n, &key, sizeof key);
+    return file_replace(path_in(data_dir, path), bytes_of(line, n + sizeof key), options) == 0
                ? NULL
                : "the account cannot be written; check the data directory's owner and free space";
 }
@@ -46,6 +51,8 @@ bool first_account_read(const char *data_dir, struct first_account *ret_account)
 
     int n = fscanf(file, "%40s %127s", ret_account->name, ret_account->hash);
 
+    ret_account->has_key =
+        fgetc(file) == '\n' && fread(&ret_account->key, sizeof ret_account->key, 1, file) == 1;
     (void)fclose(file);
     return n == 2 && password_check_name(ret_account->name) == NULL;
 }

@@ -3,13 +3,16 @@
 
 #include "proto/command.h"
 #include "server/services/pki/password.h"
+#include "storage/store_backup.h"
 
-/* The file `first-account` of a data directory. It keeps the administrator's name and password hash
- * from the set-up until the cluster runs and can store them. */
+/* The file `first-account` of a data directory. It keeps the administrator's name, the hash of his
+ * password, and the key for backups that is derived from it, until the cluster can store them. */
 
 struct first_account {
     char name[CLUSTER_TOKEN_NAME_MAX + 1];
     char hash[PASSWORD_HASH_MAX];
+    bool has_key;
+    struct backup_key key;
 };
 
 /* Checks @name and @password, and writes the file. Returns NULL, or the reason of a failure. */

@@ -134,3 +134,9 @@ bool password_derive_key(struct bytes passphrase, struct backup_key *key)
     (void)pthread_mutex_unlock(&turn);
     return r == ARGON2_OK;
 }
+
+bool password_make_key(const char *passphrase, struct backup_key *ret_key)
+{
+    return getrandom(ret_key->salt, sizeof ret_key->salt, 0) == (ssize_t)sizeof ret_key->salt &&
+           password_derive_key(pasted_trim(bytes_of_text(passphrase)), ret_key);
+}

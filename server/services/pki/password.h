@@ -39,4 +39,8 @@ const char *password_check_passphrase(const char *passphrase);
 /* Derives @key from its salt and @passphrase. Returns false when out of memory. */
 bool password_derive_key(struct bytes passphrase, struct backup_key *key);
 
+/* Makes a key with a new salt. Blanks around @passphrase do not count, because nobody sees them or
+ * writes them down. Returns false when out of memory or of randomness. */
+bool password_make_key(const char *passphrase, struct backup_key *ret_key);
+
 #endif

@@ -278,6 +278,7 @@ static uint8_t *sealed_backup(size_t *ret_n)
     of_nodes.kind = bytes_of_text("roster");
     assert_int_equal(CHANGE(put("a", "x"), of_nodes, passphrase), OUTCOME_DONE);
     assert_int_equal(store_pin_new(store, &pin), 0);
+    store_pin_add_loans(pin, bytes_of_text("loans"));
     assert_int_equal(store_pin_build_backup(pin, &image, ret_n), 0);
     (void)store_pin_free(pin);
     return image;
@@ -301,6 +302,9 @@ TEST(a_sealed_backup_has_those_of_operators_and_only_for_its_key)
     assert_string_equal(hidden_of(with, "a"), "x");
     assert_non_null(store_secret(with, BACKUP_KEY_KIND, BACKUP_KEY_NAME));
     assert_null(store_secret(with, "roster", "b"));
+    assert_true(bytes_equal(store_backup_loans(bytes_of(image, n)).binds, bytes_of_text("loans")));
+    assert_true(
+        bytes_equal(store_backup_loans(bytes_of(whole, n_whole)).binds, bytes_of_text("loans")));
     free(image);
     free(whole);
     (void)store_free(with);
@@ -322,8 +326,7 @@ TEST(a_backup_that_was_changed_or_cut_does_not_open)
         }
         image[i] ^= 1;
     }
-    assert_int_equal(
-        n_opened, 4 + sizeof key.salt + 8); /* with the frame's length and the checksum */
+    assert_int_equal(n_opened, sizeof key.salt + 8); /* with the checksum */
     free(image);
 }
 

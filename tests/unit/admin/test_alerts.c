@@ -323,6 +323,16 @@ TEST(a_crowded_disk_and_what_was_deleted_for_it_are_told)
         "other files have filled the disk of node 2"));
 }
 
+TEST(what_a_restore_has_not_brought_back_is_named)
+{
+    assert_non_null(strstr(
+        alerts_with(
+            "'members': [",
+            "'missing_secrets': [{'kind': 'token', 'name': 'a'}, {'kind': 'receiver'}, "
+            "{'kind': 'token', 'name': 'b'}], 'members': ["),
+        "warning: the restore has brought back no receivers, tokens (a, b); add them again"));
+}
+
 TEST(what_a_hook_has_missed_is_told_for_a_day)
 {
     assert_string_equal(
@@ -718,6 +728,7 @@ int main(void)
         cmocka_unit_test(a_disk_that_hangs_or_is_slow_is_told_with_what_it_does_to_clients),
         cmocka_unit_test(a_disk_that_limits_the_database_is_named_from_half_of_the_limit_on),
         cmocka_unit_test(a_crowded_disk_and_what_was_deleted_for_it_are_told),
+        cmocka_unit_test(what_a_restore_has_not_brought_back_is_named),
         cmocka_unit_test(what_a_hook_has_missed_is_told_for_a_day),
         cmocka_unit_test(what_keeps_names_from_a_dns_server_is_told),
         cmocka_unit_test(a_node_that_is_cut_off_does_not_say_that_nobody_answers),

@@ -59,6 +59,12 @@ static void the_first_account_waits_in_a_file(void **state)
     assert_true(first_account_read(dir, &account));
     assert_string_equal(account.name, "desk");
     assert_int_equal(password_verify(account.hash, "ten green bottles"), 0);
+
+    struct backup_key derived = account.key;
+
+    assert_true(
+        account.has_key && password_derive_key(bytes_of_text("ten green bottles"), &derived));
+    assert_memory_equal(&derived, &account.key, sizeof derived);
     first_account_remove(dir);
     assert_false(first_account_read(dir, &account));
     dir_remove(dir);

@@ -1,8 +1,10 @@
 #include "server/manage/admin/cluster/account_keeper.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/err.h"
+#include "server/manage/admin/cluster/backup_passphrase.h"
 #include "server/manage/admin/common/call.h"
 #include "server/services/pki/first_account.h"
 #include "storage/store_accounts.h"
@@ -74,7 +76,7 @@ static void propose(struct account_keeper *k, const struct command *command)
 
 static void propose_first(struct account_keeper *k)
 {
-    struct secret_change change = {
+    const struct secret_change account = {
         .kind = bytes_of_text(ACCOUNT_KIND),
         .name = bytes_of_text(k->first.name),
         .shown = bytes_of_text(role_name(ROLE_ADMIN)),
@@ -82,10 +84,13 @@ static void propose_first(struct account_keeper *k)
         .expects = SECRET_ABSENT,
         .is_quiet = true,
     };
+    struct secret_change changes[] = { account,
+                                       backup_passphrase_change(&k->first.key, k->first.name) };
+    const bool sets_key = k->first.has_key && store_backup_account(k->sources->store) == NULL;
     const struct command command = {
         .kind = COMMAND_CHANGE_SECRETS,
         .author = bytes_of_text(AUTHOR),
-        .change_secrets = { .n_items = 1, .items = &change },
+        .change_secrets = { .n_items = sets_key ? 2 : 1, .items = changes },
     };
 
     propose(k, &command);
@@ -99,6 +104,7 @@ void account_keeper_tick(struct account_keeper *k)
     }
     if (tokens_has_accounts(k->tokens)) {
         first_account_remove(node_text(k->sources->config->data));
+        explicit_bzero(&k->first, sizeof k->first);
         k->has_first = false;
     } else if (store_has(k->sources->store, FEATURE_SECRETS)) {
         propose_first(k);

@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "server/manage/admin/cluster/backup_passphrase.h"
 #include "server/manage/admin/cluster/sign_in_password.h"
 #include "server/manage/admin/common/secret_call.h"
 #include "server/services/json/member.h"
@@ -61,6 +62,8 @@ struct change_input {
     char name[TOKEN_NAME_MAX + 1];
     enum role role;               /* ROLE_NONE: it stays */
     char hash[PASSWORD_HASH_MAX]; /* empty: it stays */
+    bool has_key;                 /* the password may become the passphrase of the backups */
+    struct backup_key key;
 };
 
 static void explain(struct call *call, const struct admin_sources *sources)
@@ -89,6 +92,26 @@ static bool is_full(const struct store *store)
     return n >= ACCOUNTS_MAX;
 }
 
+/* Adds what the change of an account means for the key of the backups (backup_passphrase.h). One
+ * who is no admin any more must not open later backups, and nobody else knows his password. */
+static void follow_with_key(struct call *call, const struct store *store)
+{
+    const struct change_input *input = call->input;
+    const char *followed = store_backup_account(store);
+    unsigned cursor = 0;
+    const bool is_first = followed == NULL && store_has(store, FEATURE_SEALED_BACKUPS) &&
+                          store_next_secret(store, ACCOUNT_KIND, &cursor) == NULL;
+    const bool is_followed = followed != NULL && strcmp(followed, input->name) == 0;
+
+    if (input->has_key && (is_first || is_followed)) {
+        secret_call_add(call, backup_passphrase_change(&input->key, input->name));
+    } else if (
+        is_followed &&
+        (input->action == REMOVE || (input->role != ROLE_NONE && input->role != ROLE_ADMIN))) {
+        secret_call_add(call, backup_passphrase_change(NULL, ""));
+    }
+}
+
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     const struct change_input *input = call->input;
@@ -114,6 +137,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         return false;
     }
     secret_call_add(call, change);
+    follow_with_key(call, sources->store);
     return true;
 }
 
@@ -142,25 +166,48 @@ static const char *check(struct wish wish)
     return wish.password == NULL ? NULL : password_check(wish.name, wish.password);
 }
 
+/* Sets *@ret_may to whether the password of @wish may become the passphrase, since a key takes
+ * much time and memory. Returns false, with @answer filled in, on failure. */
+static bool ask_for_key(
+    const struct http_request *request, struct http_answer *answer, struct wish wish, bool *ret_may)
+{
+    struct secret_list keys;
+    struct call *read = secret_call_read(request, BACKUP_KEY_KIND, answer, &keys);
+
+    if (read == NULL) {
+        return false;
+    }
+    *ret_may = keys.n == 0 ? wish.action == ADD && role_by_name(wish.role) == ROLE_ADMIN
+                           : bytes_equal(keys.at[0].shown, bytes_of_text(wish.name));
+    (void)call_free(read);
+    return true;
+}
+
 static void carry_out(
     const struct http_request *request, struct http_answer *answer, struct wish wish)
 {
     static const struct call_task task = { prepare, explain };
     const char *why = check(wish);
+    bool needs_key = false;
 
     if (why != NULL) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, why, NULL);
+        return;
+    }
+    if (wish.password != NULL && !ask_for_key(request, answer, wish, &needs_key)) {
         return;
     }
 
     struct call *call = secret_call_new();
     struct change_input *input = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
 
-    if (input == NULL || (wish.password != NULL && !password_hash(wish.password, input->hash))) {
+    if (input == NULL || (wish.password != NULL && !password_hash(wish.password, input->hash)) ||
+        (needs_key && !password_make_key(wish.password, &input->key))) {
         (void)call_free(call);
         return;
     }
     input->action = wish.action;
+    input->has_key = needs_key;
     input->role = wish.role == NULL ? ROLE_NONE : role_by_name(wish.role);
     (void)snprintf(input->name, sizeof input->name, "%s", wish.name);
     call->input = input;

@@ -1,3 +1,4 @@
+#include <string.h>
 #include <time.h>
 
 #include "base/err.h"
@@ -166,12 +167,23 @@ void api_verify(const struct http_request *request, struct http_answer *answer)
 
 static bool read_lent(struct call *call, const struct admin_sources *sources)
 {
-    call->id = lent_has_spare(sources->exchanges);
+    struct lent_copy *copy = arena_array(&call->arena, 1, sizeof *copy);
+
+    if (copy != NULL && lent_copy(sources->exchanges, copy) == 0) {
+        uint8_t *binds = arena_array(&call->arena, copy->n + 1, 1); /* the call may be given up */
+
+        if (binds != NULL && copy->n > 0) {
+            memcpy(binds, copy->binds, copy->n);
+        }
+        free(copy->binds);
+        copy->binds = binds;
+        call->input = binds == NULL ? NULL : copy;
+    }
     return false;
 }
 
-/* Assumes so if the event loop does not answer, because that must not prevent a backup. */
-static bool has_lent_spares(const struct http_request *request)
+/* Returns the call whose input is a struct lent_copy; NULL if the event loop does not answer. */
+static struct call *fetch_lent(const struct http_request *request)
 {
     static const struct call_task task = { read_lent, NULL };
     struct http_answer none = { .status = 0 };
@@ -181,28 +193,25 @@ static bool has_lent_spares(const struct http_request *request)
         call->task = &task;
         call = handler_call(request, call, CALL_WAIT_MS, &none);
     }
-
-    const bool has_lent = call == NULL || call->id != 0;
-
-    (void)call_free(call);
     free(none.body);
-    return has_lent;
+    return call == NULL || call->input != NULL ? call : call_free(call);
 }
 
 void api_get_snapshot(const struct http_request *request, struct http_answer *answer)
 {
+    static const struct lent_copy unknown = { .has_spare =
+                                                  true }; /* a hung loop prevents no backup */
+    struct call *lent = fetch_lent(request);
     struct store_pin *pin = NULL;
     uint8_t *image = NULL;
     size_t n = 0;
-    int r = 0;
-    const bool has_lent = has_lent_spares(request); /* first, or one may be recorded in between */
+    int r = store_pin_open(request->database, &pin);
 
-    r = store_pin_open(request->database, &pin);
     if (r == 0) {
-        store_pin_note_lent_spares(pin, has_lent);
-        r = store_pin_build_backup(pin, &image, &n);
+        r = lent_build_backup(lent == NULL ? &unknown : lent->input, pin, &image, &n);
         r = r == ERR_CORRUPT ? STORE_PIN_DAMAGED : r;
     }
+    (void)call_free(lent);
     (void)store_pin_free(pin);
     if (r != 0) {
         refuse_pin(answer, r);

@@ -116,7 +116,7 @@ bool lent_next(const struct admin_sources *sources, struct lent_walk *w)
     return false;
 }
 
-bool lent_has_spare(const struct exchanges *x)
+int lent_copy(const struct exchanges *x, struct lent_copy *ret_copy)
 {
     const struct loans *loans = exchanges_loans(x);
     const struct loan *l = loans_next(loans, NULL);
@@ -124,7 +124,16 @@ bool lent_has_spare(const struct exchanges *x)
     while (l != NULL && (!l->is_spare || l->state == LOAN_RECORDED)) {
         l = loans_next(loans, l);
     }
-    return l != NULL;
+    ret_copy->has_spare = l != NULL;
+    return loans_list_binds(loans, exchanges_now(x), &ret_copy->binds, &ret_copy->n);
+}
+
+int lent_build_backup(
+    const struct lent_copy *copy, struct store_pin *pin, uint8_t **ret_image, size_t *ret_n)
+{
+    store_pin_note_lent_spares(pin, copy->has_spare);
+    store_pin_add_loans(pin, bytes_of(copy->binds, copy->n));
+    return store_pin_build_backup(pin, ret_image, ret_n);
 }
 
 bool lent_next_free(const struct admin_sources *sources, struct lent_walk *w)

@@ -6,6 +6,7 @@
 #include "storage/lease/lease.h"
 #include "storage/lease/use.h"
 #include "storage/lease6/lease.h"
+#include "storage/store_backup.h"
 
 /*
  * Shows this node's loans (server/dhcp/policy/loans.h) as the leases that the log will make of
@@ -31,8 +32,20 @@ bool lent_next(const struct admin_sources *sources, struct lent_walk *w);
 /* The same, for the addresses that their pools still count as free. */
 bool lent_next_free(const struct admin_sources *sources, struct lent_walk *w);
 
-/* Returns whether one of them has a spare address, which the log does not show as given. */
-bool lent_has_spare(const struct exchanges *x);
+/* What a backup keeps of them. */
+struct lent_copy {
+    bool has_spare; /* one has a spare address, which the log does not show as given */
+    uint8_t *binds; /* the caller frees them */
+    size_t n;
+};
+
+/* Copy them before the database is pinned, or one may be recorded in between. Returns 0 or
+ * ERR_NOMEM. */
+int lent_copy(const struct exchanges *x, struct lent_copy *ret_copy);
+
+/* Builds the backup of @pin with them, on any thread, as store_pin_build_backup() does. */
+int lent_build_backup(
+    const struct lent_copy *copy, struct store_pin *pin, uint8_t **ret_image, size_t *ret_n);
 
 /* Returns the cluster time that is displayed as now. After a start without quorum, the node's
  * estimate lacks all time since its last log entry, so the host's clock counts if it is ahead. */

@@ -3,7 +3,11 @@
 
 #include "server/manage/admin/status/alert_list.h"
 
-/* Adds an alert for each member whose last scheduled backup failed. */
+/* Fills in the last error, the passphrase, and what a restore has left missing. */
+void backups_collect(
+    const struct admin_sources *sources, struct arena *arena, struct status *status);
+
+/* Adds an alert for each member whose last scheduled backup failed, and one for what is missing. */
 void backups_alerts(struct alerts *a, const struct status *status);
 
 /* Returns a sentence for the time before the first scheduled backup; NULL once one has run. */

@@ -17,6 +17,7 @@
 #include "server/manage/admin/http/certificate.h"
 #include "server/manage/admin/http/plain_http.h"
 #include "server/manage/admin/status/advice.h"
+#include "server/manage/admin/status/backups.h"
 #include "server/manage/admin/status/capacity.h"
 #include "server/manage/admin/status/dns_port.h"
 #include "server/manage/admin/status/dns_status.h"
@@ -38,7 +39,6 @@
 #include "server/services/join/record.h"
 #include "storage/disk_free.h"
 #include "storage/state/lineage.h"
-#include "storage/store_backup.h"
 #include "storage/store_secrets.h"
 
 enum { REFUSED_SHOWN = 20 };
@@ -657,11 +657,7 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
     service_collect(sources, arena, l.status);
     collect_counters(sources, &l.status->counters);
     collect_hooks(&l);
-    if (sources->backup_error != NULL && *sources->backup_error != NULL) {
-        l.status->backup_error = status_print(arena, "%s", *sources->backup_error);
-    }
-    l.status->backups_sealed =
-        store_secret(sources->store, BACKUP_KEY_KIND, BACKUP_KEY_NAME) != NULL;
+    backups_collect(sources, arena, l.status);
     receivers_collect(sources, arena, l.status);
     dns_port_collect(sources, arena, l.status);
     unstarted_collect(sources, arena, l.status);

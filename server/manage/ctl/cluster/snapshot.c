@@ -17,6 +17,7 @@
 #include "server/config/node_file.h"
 #include "server/config/node_home.h"
 #include "server/config/read_file.h"
+#include "server/dhcp/policy/loans.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/cluster/as_owner.h"
 #include "server/manage/ctl/cluster/snapshot_roles.h"
@@ -77,6 +78,7 @@ struct offline_node ctl_offline_node(
         .n_members = c->n_members,
         .members = members,
         .wall = { (int64_t)now.tv_sec * 1000 },
+        .list_binds = loans_list_saved_binds,
     };
 }
 

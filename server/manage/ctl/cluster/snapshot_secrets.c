@@ -88,31 +88,38 @@ static int try_spellings(struct bytes image, const char *typed, uint8_t **ret_im
     return r;
 }
 
-int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase)
+int snapshot_secrets_try(struct ctl_snapshot *s, const char *passphrase)
 {
     uint8_t *whole = NULL;
     size_t n = 0;
 
     if (passphrase == NULL || !is_sealed(s)) {
-        return CTL_DONE;
+        return 0;
     }
 
     const int r = try_spellings(bytes_of(s->image, s->n), passphrase, &whole, &n);
+
+    if (r == 0) {
+        free(s->image);
+        s->image = whole;
+        s->n = n;
+        s->is_unsealed = true;
+    }
+    return r;
+}
+
+int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase)
+{
+    const int r = snapshot_secrets_try(s, passphrase);
 
     if (r == STORE_WRONG_KEY) {
         return ctl_fail(
             CTL_REFUSED,
             "this passphrase does not open the backup, and nothing was changed; next step: take "
-            "the one that was set when the backup was made, or go on without one");
+            "the one of the backup's day, which was the first admin's password unless you had set "
+            "another, or go on without one");
     }
-    if (r != 0) {
-        return ctl_fail(CTL_REFUSED, "the backup cannot be opened: %s", err_str(r));
-    }
-    free(s->image);
-    s->image = whole;
-    s->n = n;
-    s->is_unsealed = true;
-    return CTL_DONE;
+    return r == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, "the backup cannot be opened: %s", err_str(r));
 }
 
 int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, bool may_ask)
@@ -129,6 +136,9 @@ int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, b
     if (!may_ask || !ctl_is_interactive(line) || !is_sealed(s)) {
         return CTL_DONE;
     }
+
+    (void)puts("Unless you have set a passphrase, it is the password from the set-up.");
+    (void)fflush(stdout);
 
     const char *typed = getpass("Passphrase of the backup (empty: leave its secrets out): ");
 

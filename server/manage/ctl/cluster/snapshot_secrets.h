@@ -7,8 +7,11 @@
 
 /* The sealed part of a backup: opening it, and telling what a restore brings back. */
 
-/* Adds the secrets to the image of @s, if it has some and @passphrase is not NULL. Prints any
- * error, and returns the exit code. */
+/* Adds the secrets to the image of @s, if it has some and @passphrase is not NULL. Returns 0,
+ * ERR_* or STORE_WRONG_KEY. */
+int snapshot_secrets_try(struct ctl_snapshot *s, const char *passphrase);
+
+/* The same, but prints any error, and returns the exit code. */
 int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase);
 
 /* The same with --passphrase-file. Without that, it asks if @may_ask and there is a terminal. */

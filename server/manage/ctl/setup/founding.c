@@ -84,6 +84,9 @@ int founding_restore(const struct founding *f, const char *backup)
     struct founding chosen = *f;
     int exit = ctl_read_snapshot(backup, &snapshot);
 
+    if (exit == CTL_DONE && f->passphrase == NULL) {
+        (void)snapshot_secrets_try(&snapshot, f->password); /* most owners choose their old one */
+    }
     exit = exit == CTL_DONE ? snapshot_secrets_unseal(&snapshot, f->passphrase) : exit;
     exit = exit == CTL_DONE ? choose_account(&chosen, &snapshot) : exit;
     exit = exit == CTL_DONE ? founding_restore_snapshot(&chosen, &snapshot) : exit;
