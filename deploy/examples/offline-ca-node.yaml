@@ -15,7 +15,7 @@
 #
 #        install -m 0644 pki/ca.pem pki/crl.pem /etc/leasehold/
 #        install -m 0644 pki/node-1.pem /etc/leasehold/node.pem
-#        install -m 0640 -g leasehold pki/node-1.key /etc/leasehold/node.key
+#        install -m 0600 -o leasehold pki/node-1.key /etc/leasehold/node.key
 #
 # 3. Copy this file to /etc/leasehold/node.yaml on each node, adapt it, and check it:
 #

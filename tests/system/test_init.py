@@ -46,7 +46,7 @@ def test_one_machine_serves_and_becomes_three(office):
         assert wait_for(lambda m=one: serving(m) == [1, 2, 3]), one.log()
         assert wait_for(lambda m=one: address in m.sh("leasehold lease list")), one.name
         assert "\n  join: yes\n" in one.sh("cat /etc/leasehold/node.yaml")  # an empty disk begins no second cluster
-        assert one.sh("stat -c '%a %U %G' /etc/leasehold/node.key") == "640 root leasehold\n"
+        assert one.sh("stat -c '%a %U %G' /etc/leasehold/node.key") == "600 leasehold leasehold\n"
         assert one.sh("find /etc /run /var/lib -name 'ca.key'") == ""
 
 

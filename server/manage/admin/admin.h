@@ -12,8 +12,9 @@
  * state queues a call for the loop thread (common/call.h); SQL runs on the HTTP thread, with its
  * own database connection.
  *
- * The socket has mode 0660 and the group `leasehold`, if that exists. Whoever can open it has the
- * admin role. Over HTTPS, the role comes from a bearer token or a session cookie.
+ * The socket has mode 0660 and the group `leasehold`, if that exists. On it, root and the node's
+ * own user have the role admin, and all others the role read. Over HTTPS, the role comes from a
+ * bearer token or a session cookie.
  */
 struct admin;
 

@@ -84,11 +84,25 @@ int http_socket(const struct http_request *request)
     return socket_of(request->connection);
 }
 
+static bool find_peer(struct MHD_Connection *connection, struct ucred *ret_peer)
+{
+    socklen_t n = sizeof *ret_peer;
+
+    return getsockopt(socket_of(connection), SOL_SOCKET, SO_PEERCRED, ret_peer, &n) == 0;
+}
+
+/* Returns whether the peer on the unix socket is root or the node's own user. Others have come in
+ * by the group that may read the database, and must not gain more than that by the socket. */
+static bool is_peer_admin(struct MHD_Connection *connection)
+{
+    struct ucred peer;
+
+    return find_peer(connection, &peer) && (peer.uid == 0 || peer.uid == geteuid());
+}
+
 const char *http_author(const struct http_request *request, char *out)
 {
-    const int fd = socket_of(request->connection);
     struct ucred peer = { 0 };
-    socklen_t n = sizeof peer;
     struct passwd record;
     struct passwd *found = NULL;
     char buffer[4096];
@@ -98,8 +112,7 @@ const char *http_author(const struct http_request *request, char *out)
         (void)snprintf(out, HTTP_AUTHOR_MAX, "%s", request->author);
         return out;
     }
-    if (fd < 0 || getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &n) != 0 ||
-        deputy_author(peer.pid, out, HTTP_AUTHOR_MAX)) {
+    if (!find_peer(request->connection, &peer) || deputy_author(peer.pid, out, HTTP_AUTHOR_MAX)) {
         return out;
     }
     if (getpwuid_r(peer.uid, &record, buffer, sizeof buffer, &found) == 0 && found != NULL) {
@@ -587,7 +600,8 @@ static void authenticate(
 
     in->from = source_address(connection, h->https);
     if (h->tokens == NULL) {
-        in->grant.role = ROLE_ADMIN;
+        in->credentials.is_local_reader = !is_peer_admin(connection);
+        in->grant.role = credentials_role(&in->credentials);
         if (!browser_is_ours(header_of(connection, "Host"), header_of(connection, "Origin"))) {
             in->foreign = "a page of another site may not send requests to this node";
         }
@@ -632,6 +646,12 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
             answer,
             MHD_HTTP_UNAUTHORIZED,
             "expected a header \"Authorization: Bearer TOKEN\" with a token that is known here",
+            NULL);
+    } else if (in->credentials.is_local_reader) {
+        http_problem(
+            answer,
+            MHD_HTTP_FORBIDDEN,
+            "on the socket your user has the role read; run this as root, such as with sudo",
             NULL);
     } else {
         http_problemf(

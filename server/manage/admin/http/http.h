@@ -42,7 +42,7 @@ struct http_request {
     struct pool_rows *pools; /* pool usage for /v1/status and /metrics, outside the gate */
     struct lease_cache *leases;
     const struct sql_process_config *sql_process;
-    struct tokens *tokens; /* NULL on the unix socket, which needs no authentication */
+    struct tokens *tokens; /* NULL on the unix socket, where the user decides */
     struct sessions *sessions;
     struct oidc *oidc;
     const struct node_https *https; /* of node.yaml */
@@ -150,7 +150,7 @@ struct http_options {
     struct pool_rows *pools; /* pool usage for /v1/status and /metrics, outside the gate */
     struct lease_cache *leases;
     struct sql_process_config sql_process;
-    struct tokens *tokens; /* NULL: every caller has the admin role */
+    struct tokens *tokens; /* NULL: the role follows from the user of the peer */
     struct sessions *sessions;
     struct oidc *oidc;
     const struct node_https *https;

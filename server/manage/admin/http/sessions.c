@@ -303,6 +303,9 @@ enum role credentials_role(const struct credentials *credentials)
 {
     struct grant grant;
 
+    if (credentials->is_local_reader) {
+        return ROLE_READ;
+    }
     if (credentials->sessions == NULL) {
         return tokens_role(&credentials->token);
     }

@@ -56,11 +56,12 @@ enum session_link_state {
 struct sessions;
 
 /* The token or session of a request, kept so that it can be checked again during a long response.
- * All zero if no authentication is required. */
+ * All zero for an admin on the unix socket. */
 struct credentials {
     struct token_ref token;
     struct sessions *sessions; /* NULL if no session cookie was presented */
     uint8_t session[TOKEN_HASH_SIZE];
+    bool is_local_reader; /* on the unix socket, and neither root nor the node's user */
 };
 
 int sessions_new(struct sessions **ret_sessions); /* 0 or ERR_NOMEM */

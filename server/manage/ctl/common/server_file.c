@@ -2,13 +2,14 @@
 
 #include <errno.h>
 #include <grp.h>
+#include <pwd.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/file.h"
 
-enum { FILE_MODE = 0640 };
+enum { FILE_MODE = 0640, KEY_MODE = 0600 };
 
 static int give_to_group(int fd)
 {
@@ -20,11 +21,19 @@ static int give_to_group(int fd)
     return fchmod(fd, FILE_MODE) == 0 ? 0 : errno; /* whatever the umask */
 }
 
-int server_file_write(const char *path, struct bytes text)
+static int give_to_user(int fd)
 {
-    const struct file_options options = { .mode = FILE_MODE,
-                                          .is_exclusive = true,
-                                          .prepare = give_to_group };
+    const struct passwd *found = getpwnam("leasehold");
+
+    if (found != NULL && fchown(fd, found->pw_uid, found->pw_gid) != 0) {
+        (void)ctl_fail(0, "the user leasehold cannot be given the key: %s", strerror(errno));
+    }
+    return 0;
+}
+
+static int write_with(const char *path, struct bytes text, mode_t mode, int (*prepare)(int fd))
+{
+    const struct file_options options = { .mode = mode, .is_exclusive = true, .prepare = prepare };
     int error = file_replace(path, text, options);
 
     if (error == EEXIST) {
@@ -36,4 +45,14 @@ int server_file_write(const char *path, struct bytes text)
     }
     return error == 0 ? CTL_DONE
                       : ctl_fail(CTL_REFUSED, "%s cannot be written: %s", path, strerror(error));
+}
+
+int server_file_write(const char *path, struct bytes text)
+{
+    return write_with(path, text, FILE_MODE, give_to_group);
+}
+
+int server_file_write_key(const char *path, struct bytes text)
+{
+    return write_with(path, text, KEY_MODE, give_to_user);
 }

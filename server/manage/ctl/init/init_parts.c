@@ -169,7 +169,8 @@ static int copy(const struct init *i, const char *from, const char *dir, const c
     if (r != 0) {
         return ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, CONFIG_TEXT_MAX));
     }
-    exit = server_file_write(target, bytes_of(text, n));
+    exit = strcmp(name, "node.key") == 0 ? server_file_write_key(target, bytes_of(text, n))
+                                         : server_file_write(target, bytes_of(text, n));
     free(text);
     return exit;
 }
@@ -298,11 +299,13 @@ void init_next_copy(struct init *i, const struct node_config *c)
     init_next(
         i,
         "tar -C %s/node-%u --owner=root --group=leasehold:0 -cf - . | ssh root@%.*s "
-        "'tar -C %s -xf - && rm -f %s/" STARTED_FILE " && systemctl enable --now leasehold%s'",
+        "'tar -C %s -xf - && chown leasehold %s/node.key && rm -f %s/" STARTED_FILE
+        " && systemctl enable --now leasehold%s'",
         i->pki,
         c->node,
         (int)strcspn(address, ":"),
         address,
+        i->dir,
         i->dir,
         i->dir,
         i->has_backups ? " && " INIT_BACKUP_ENABLE : "");

@@ -9,14 +9,14 @@
   ansible.builtin.copy:
     src: "{{ leasehold_pki }}/{{ item.from }}"
     dest: "/etc/leasehold/{{ item.to }}"
-    owner: root
+    owner: "{{ item.owner | default('root') }}"
     group: leasehold
-    mode: "0640"
+    mode: "{{ item.mode | default('0640') }}"
   loop:
     - {from: ca.pem, to: ca.pem}
     - {from: crl.pem, to: crl.pem}
     - {from: "node-{{ leasehold_node }}.pem", to: node.pem}
-    - {from: "node-{{ leasehold_node }}.key", to: node.key}
+    - {from: "node-{{ leasehold_node }}.key", to: node.key, owner: leasehold, mode: "0600"}
   loop_control: {label: "{{ item.to }}"}
   diff: false # --diff would print the key
   # The server looks for new ones every minute.
