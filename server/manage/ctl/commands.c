@@ -610,16 +610,16 @@ const struct ctl_command ctl_commands[] = {
         .text = "create a token for the HTTPS API, and print it",
         .more = "--role is read (see everything), operate (also change leases, reservations, "
                 "blocks), admin (also change settings and nodes) or prefix (nothing but "
-                "leasehold prefix set). With --cluster, every node "
-                "accepts the token, so it survives a failover. Without, it goes into the token "
-                "file of this host, and no node has to run. It works at once. You cannot see it "
-                "again, because only its hash is stored.",
+                "leasehold prefix set). Every node accepts the token at once. You cannot see it "
+                "again, because only its hash is stored. With --tokens, it goes into that file "
+                "instead, and no node has to run. Only a node that reads the file accepts such a "
+                "token, and the audit log does not show it.",
         .options = OPTIONS(API, OPT(TOKENS), OPT(ROLE), OPT(CLUSTER), OPT(FOR), OPT(JSON)),
         .run = ctl_token_add,
     },
     {
         .name = "token list",
-        .text = "list the names and roles of the tokens in a file, or of the cluster",
+        .text = "list the tokens of the cluster, or those in a file",
         .options = OPTIONS(API, OPT(TOKENS), OPT(CLUSTER), OPT(JSON)),
         .run = ctl_token_list,
     },
@@ -627,8 +627,9 @@ const struct ctl_command ctl_commands[] = {
         .name = "token remove",
         .arguments = "NAME",
         .text = "remove a token",
-        .more = "The node refuses it from the next request on, and ends its sessions. With "
-                "--cluster, every node does; one that is down or cut off, once it has caught up.",
+        .more = "Every node refuses it from the next request on, and ends its sessions; one that is "
+                "down or cut off, once it has caught up. If this host's token file has the name, "
+                "that token is removed instead, unless you give --cluster.",
         .options = OPTIONS(API, OPT(TOKENS), OPT(CLUSTER), OPT(JSON)),
         .run = ctl_token_remove,
     },

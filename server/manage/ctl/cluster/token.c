@@ -18,33 +18,40 @@
 #include "server/manage/ctl/common/server_file.h"
 #include "server/manage/ctl/output/json_out.h"
 
-/* `leasehold token`: edits the file of API tokens on this host. No node has to run. With
- * --cluster, token_cluster.c does the work. */
+/* `leasehold token`: chooses between the cluster's tokens (token_cluster.c) and those of a file on
+ * this host, and edits such a file, for which no node has to run. */
 
-static bool is_of_cluster(const struct ctl_line *line)
+/* Returns the name of an option that is only for the cluster's tokens, or NULL. */
+static const char *cluster_option(const struct ctl_line *line)
 {
-    return line->values[CTL_OPTION_CLUSTER] != NULL;
+    static const enum ctl_option of_cluster[] = {
+        CTL_OPTION_CLUSTER, CTL_OPTION_FOR,        CTL_OPTION_SOCKET,
+        CTL_OPTION_NODE,    CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(of_cluster); i++) {
+        if (line->values[of_cluster[i]] != NULL) {
+            return ctl_options[of_cluster[i]].name;
+        }
+    }
+    return NULL;
 }
 
-/* Returns false after printing an error if an option is for the other kind of token, so that nobody
+static bool names_file(const struct ctl_line *line)
+{
+    return line->values[CTL_OPTION_TOKENS] != NULL;
+}
+
+/* Returns false after printing an error if there are options for both kinds of token, so that nobody
  * changes the local file in the belief of changing a node or the cluster. */
 static bool check_options(const struct ctl_line *line)
 {
-    static const enum ctl_option of_cluster[] = {
-        CTL_OPTION_FOR, CTL_OPTION_SOCKET, CTL_OPTION_NODE, CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,
-    };
+    const char *other = names_file(line) ? cluster_option(line) : NULL;
 
-    if (is_of_cluster(line) && line->values[CTL_OPTION_TOKENS] != NULL) {
-        (void)ctl_fail(0, "a cluster token is in no file: leave out --tokens or --cluster");
-        return false;
+    if (other != NULL) {
+        (void)ctl_fail(0, "a cluster token is in no file: leave out --tokens or --%s", other);
     }
-    for (unsigned i = 0; i < ARRAY_LENGTH(of_cluster) && !is_of_cluster(line); i++) {
-        if (line->values[of_cluster[i]] != NULL) {
-            (void)ctl_fail(0, "--%s needs --cluster", ctl_options[of_cluster[i]].name);
-            return false;
-        }
-    }
-    return true;
+    return other == NULL;
 }
 
 static int refuse_name(void)
@@ -61,6 +68,18 @@ static const char *path_of(const struct ctl_line *line)
         return given;
     }
     return node_home_is_in_use() ? NODE_HOME_TOKENS : TOKEN_FILE_DEFAULT;
+}
+
+/* Returns whether this host's token file has the token @name, or any if that is NULL. The answer is
+ * no if an option has asked for the cluster. */
+static bool is_in_own_file(const struct ctl_line *line, const char *name)
+{
+    struct token_file *file = cluster_option(line) == NULL ? malloc(sizeof *file) : NULL;
+    const bool is_in = file != NULL && token_file_read(path_of(line), file) &&
+                       (name == NULL ? file->n > 0 : token_file_find(file, name) != NULL);
+
+    free(file);
+    return is_in;
 }
 
 /* The token file with its text, so that a change keeps the comments and the order. */
@@ -195,7 +214,7 @@ int ctl_token_add(const struct ctl_line *line)
     if (!check_options(line)) {
         return CTL_USAGE;
     }
-    return is_of_cluster(line) ? ctl_cluster_token_add(line) : with_file(line, add_to_file);
+    return names_file(line) ? with_file(line, add_to_file) : ctl_cluster_token_add(line);
 }
 
 static int list_file(const struct ctl_line *line, struct edited_file *file)
@@ -225,7 +244,16 @@ int ctl_token_list(const struct ctl_line *line)
     if (!check_options(line)) {
         return CTL_USAGE;
     }
-    return is_of_cluster(line) ? ctl_cluster_token_list(line) : with_file(line, list_file);
+    if (names_file(line)) {
+        return with_file(line, list_file);
+    }
+    if (is_in_own_file(line, NULL)) {
+        (void)ctl_fail(
+            0,
+            "note: this node also has tokens in a file: leasehold token list --tokens %s",
+            path_of(line));
+    }
+    return ctl_cluster_token_list(line);
 }
 
 /* A line that was copied under another name keeps the token of @removed valid. */
@@ -243,10 +271,7 @@ static int remove_from_file(const struct ctl_line *line, struct edited_file *fil
     const char *name = line->arguments[0];
 
     if (token_file_find(&file->tokens, name) == NULL) {
-        return ctl_fail(
-            CTL_REFUSED,
-            "there is no token of this name in %s; a cluster token needs --cluster",
-            path_of(line));
+        return ctl_fail(CTL_REFUSED, "there is no token of this name in %s", path_of(line));
     }
     for (unsigned i = file->tokens.n; i > 0; i--) { /* backwards, so that the offsets stay right */
         const struct token_entry *e = &file->tokens.entries[i - 1];
@@ -275,7 +300,7 @@ int ctl_token_remove(const struct ctl_line *line)
     if (!check_options(line)) {
         return CTL_USAGE;
     }
-    if (!is_of_cluster(line)) {
+    if (names_file(line) || is_in_own_file(line, line->arguments[0])) {
         return with_file(line, remove_from_file);
     }
     return token_name_is_good(line->arguments[0]) ? ctl_cluster_token_remove(line) : refuse_name();

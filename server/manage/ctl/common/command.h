@@ -70,9 +70,9 @@ enum ctl_exit {
     X(NODE, "node", 0, "NODE", "ask this node over HTTPS: its number, or https://10.0.0.1:8443")          \
     X(TOKEN_FILE, "token-file", 0, "FILE", "file with the token for --node")                              \
     X(CA, "ca", 0, "FILE", "certificate of --node, or of its CA")                                         \
-    X(TOKENS, "tokens", 0, "FILE", "the token file (default: tokens beside node.yaml)")                   \
+    X(TOKENS, "tokens", 0, "FILE", "use this token file, and not the cluster's tokens")                   \
     X(ROLE, "role", 0, "ROLE", "read, operate or admin; for a token also prefix")                         \
-    X(CLUSTER, "cluster", 0, NULL, "a token that every node accepts, instead of one in the file")         \
+    X(CLUSTER, "cluster", 0, NULL, "ignore the token file of this host")                                  \
     X(FOR, "for", 0, "DURATION", "how long a cluster token is valid, like 90d (default: for ever)")       \
     X(FOLLOW, "follow", 0, NULL, "also show new events as they happen")                                   \
     X(SINCE, "since", 0, "N", "only events after number N, or from a time")                               \
