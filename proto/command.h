@@ -67,8 +67,9 @@ enum {
 enum {
     CLUSTER_TOKEN_NAME_MAX = 40,
     CLUSTER_TOKEN_HASH_SIZE = 32,
-    CLUSTER_TOKEN_ROLES = 4,
+    CLUSTER_TOKEN_ROLES = 5,
     CLUSTER_TOKEN_ROLE_PREFIX = 4,
+    CLUSTER_TOKEN_ROLE_METRICS = 5,
     CHANGE_SECRETS_MAX = 16, /* items in one ChangeSecrets */
     SECRET_PART_MAX = 16384, /* the shown or the hidden part of one */
 };

@@ -93,6 +93,9 @@ unsigned command_level(const struct command *c)
     if (c->kind == COMMAND_ADD_TOKEN && c->add_token.role == CLUSTER_TOKEN_ROLE_PREFIX) {
         carried = LEVEL_OF_NAMED_PREFIXES;
     }
+    if (c->kind == COMMAND_ADD_TOKEN && c->add_token.role == CLUSTER_TOKEN_ROLE_METRICS) {
+        carried = LEVEL_OF_METRICS_ROLE;
+    }
     if (c->token.n > 0 && level < LEVEL_OF_TOKEN_CHECKED) {
         level = LEVEL_OF_TOKEN_CHECKED;
     }

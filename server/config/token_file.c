@@ -10,11 +10,11 @@
 #include "proto/option/hex.h"
 #include "server/config/read_file.h"
 
-static const char *const role_names[] = { "none", "read", "operate", "admin", "prefix" };
+static const char *const role_names[] = { "none", "read", "operate", "admin", "prefix", "metrics" };
 
 const char *role_name(enum role role)
 {
-    return role <= ROLE_PREFIX ? role_names[role] : "none";
+    return role < ARRAY_LENGTH(role_names) ? role_names[role] : "none";
 }
 
 enum role token_role_by_name(const char *name)
@@ -31,13 +31,14 @@ enum role role_by_name(const char *name)
 {
     enum role role = token_role_by_name(name);
 
-    return role == ROLE_PREFIX ? ROLE_NONE : role;
+    return role > ROLE_ADMIN ? ROLE_NONE : role;
 }
 
 bool role_permits(enum role has, enum role needed)
 {
     return needed == ROLE_NONE || has == needed || has == ROLE_ADMIN ||
-           (has == ROLE_OPERATE && needed == ROLE_READ);
+           (has == ROLE_OPERATE && needed == ROLE_READ) ||
+           ((has == ROLE_READ || has == ROLE_OPERATE) && needed == ROLE_METRICS);
 }
 
 bool token_name_is_good(const char *name)
@@ -97,7 +98,7 @@ static void read_line(struct token_file *file, struct bytes line, size_t start, 
         !pasted_copy(name, entry.name, sizeof entry.name) || !token_name_is_good(entry.name)) {
         strbuf_printf(why, "expected a name of 1 to %d of a-z, 0-9, -, _ and .", TOKEN_NAME_MAX);
     } else if (entry.role == ROLE_NONE) {
-        strbuf_printf(why, "expected the role read, operate, admin or prefix");
+        strbuf_printf(why, "expected the role read, operate, admin, prefix or metrics");
     } else if (!read_hash(hash, entry.hash)) {
         strbuf_printf(why, "expected a hash of 64 hex digits, as leasehold token add writes it");
     } else if (file->n == TOKENS_MAX) {

@@ -32,11 +32,12 @@ enum role {
     ROLE_OPERATE, /* leases, reservations and blocks */
     ROLE_ADMIN,   /* settings and nodes */
     ROLE_PREFIX,  /* only the values of named prefixes: for a router, and never for a session */
+    ROLE_METRICS, /* only /metrics: for Prometheus, and never for a session */
 };
 
 const char *role_name(enum role role);          /* "read" and so on; never NULL */
 enum role role_by_name(const char *name);       /* ROLE_NONE: a person can have no such role */
-enum role token_role_by_name(const char *name); /* also ROLE_PREFIX */
+enum role token_role_by_name(const char *name); /* also those above ROLE_ADMIN */
 
 /* Returns true if the role @has may do what needs the role @needed. */
 bool role_permits(enum role has, enum role needed);

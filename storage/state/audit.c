@@ -276,7 +276,9 @@ static void describe_set_run(struct audit_event *e, const struct apply_context *
 /* The hash is secret, and must not appear in the event. */
 static void add_token(struct audit_event *e, struct bytes name, uint8_t role, struct instant end)
 {
-    static const char *const roles[CLUSTER_TOKEN_ROLES] = { "read", "operate", "admin", "prefix" };
+    static const char *const roles[CLUSTER_TOKEN_ROLES] = {
+        "read", "operate", "admin", "prefix", "metrics"
+    };
     char text[INSTANT_TEXT_MAX];
 
     strbuf_printf(

@@ -609,8 +609,9 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "NAME",
         .text = "create a token for the HTTPS API, and print it",
         .more = "--role is read (see everything), operate (also change leases, reservations, "
-                "blocks), admin (also change settings and nodes) or prefix (nothing but "
-                "leasehold prefix set). Every node accepts the token at once. You cannot see it "
+                "blocks), admin (also change settings and nodes), prefix (nothing but "
+                "leasehold prefix set) or metrics (nothing but /metrics). "
+                "Every node accepts the token at once. You cannot see it "
                 "again, because only its hash is stored. With --tokens, it goes into that file "
                 "instead, and no node has to run. Only a node that reads the file accepts such a "
                 "token, and the audit log does not show it.",

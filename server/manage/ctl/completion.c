@@ -174,10 +174,10 @@ static void offer_values(unsigned option, const char *current)
         enum ctl_option option;
         const char *words;
     } known[] = {
-        { CTL_OPTION_FORMAT,    "table json csv kea isc rsc" },
-        { CTL_OPTION_ROLE,      "read operate admin prefix"  },
-        { CTL_OPTION_LOG_LEVEL, "error warning info debug"   },
-        { CTL_OPTION_BY,        "hw-address client-id"       },
+        { CTL_OPTION_FORMAT,    "table json csv kea isc rsc"        },
+        { CTL_OPTION_ROLE,      "read operate admin prefix metrics" },
+        { CTL_OPTION_LOG_LEVEL, "error warning info debug"          },
+        { CTL_OPTION_BY,        "hw-address client-id"              },
     };
 
     if (is_file(ctl_options[option].argument)) {

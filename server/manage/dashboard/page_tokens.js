@@ -25,6 +25,7 @@ const ROLES = {
   operate: "also changes clients",
   admin: "also changes settings and tokens",
   prefix: "only reports a changed IPv6 prefix",
+  metrics: "only reads the metrics, for Prometheus",
 };
 const LIFETIMES = { "30d": "30 days", "90d": "90 days", "1y": "1 year", "": "No end" };
 

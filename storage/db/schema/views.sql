@@ -510,7 +510,7 @@ LEFT JOIN network AS n ON n.id = s.network_id;
 CREATE VIEW tokens AS
 SELECT
     CAST(t.name AS TEXT) AS name,
-    CASE t.role WHEN 1 THEN 'read' WHEN 2 THEN 'operate' WHEN 4 THEN 'prefix' ELSE 'admin' END AS role,
+    CASE t.role WHEN 1 THEN 'read' WHEN 2 THEN 'operate' WHEN 4 THEN 'prefix' WHEN 5 THEN 'metrics' ELSE 'admin' END AS role,
     strftime('%Y-%m-%d %H:%M:%f', nullif(t.expires_at_ms, 0) / 1000.0, 'unixepoch') AS expires_at,
     t.expires_at_ms BETWEEN 1 AND max((julianday('now') - 2440587.5) * 86400000, -- or the furthest that the clocks were since
         (SELECT cluster_time_ms FROM meta) + (SELECT max(offset_ms) FROM (

@@ -149,7 +149,7 @@ TEST(a_command_with_settings_of_a_newer_version_is_of_one_itself)
     (void)command_decoder_free(d);
 }
 
-TEST(a_token_for_prefixes_waits_for_the_level_that_knows_its_role)
+TEST(a_token_waits_for_the_level_that_knows_its_role)
 {
     struct command c = { .kind = COMMAND_ADD_TOKEN, .add_token.name = bytes_of_text("router") };
 
@@ -157,12 +157,14 @@ TEST(a_token_for_prefixes_waits_for_the_level_that_knows_its_role)
     assert_int_equal(command_level(&c), LEVEL_OF_TOKENS);
     c.add_token.role = CLUSTER_TOKEN_ROLE_PREFIX;
     assert_int_equal(command_level(&c), LEVEL_OF_NAMED_PREFIXES);
+    c.add_token.role = CLUSTER_TOKEN_ROLE_METRICS;
+    assert_int_equal(command_level(&c), LEVEL_OF_METRICS_ROLE);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_token_for_prefixes_waits_for_the_level_that_knows_its_role),
+        cmocka_unit_test(a_token_waits_for_the_level_that_knows_its_role),
         cmocka_unit_test(the_lowest_of_all_members_is_as_far_as_it_goes),
         cmocka_unit_test(a_node_that_was_removed_does_not_count),
         cmocka_unit_test(one_that_is_to_come_and_has_not_said_what_it_can_holds_it_up),

@@ -169,7 +169,11 @@ void sign_in_begin(
     char from[IP4_TEXT_MAX];
 
     if (!role_permits(grant->role, ROLE_READ)) {
-        http_problem(answer, MHD_HTTP_FORBIDDEN, "this token may only set prefixes", NULL);
+        http_problemf(
+            answer,
+            MHD_HTTP_FORBIDDEN,
+            "this token may only %s",
+            grant->role == ROLE_PREFIX ? "set prefixes" : "read the metrics");
         return;
     }
     (void)sessions_end(

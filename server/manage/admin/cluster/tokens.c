@@ -122,7 +122,10 @@ void api_add_token(const struct http_request *request, struct http_answer *answe
     }
     if (role == ROLE_NONE) {
         http_problem(
-            answer, MHD_HTTP_BAD_REQUEST, "role: expected read, operate, admin or prefix", NULL);
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "role: expected read, operate, admin, prefix or metrics",
+            NULL);
         return;
     }
     if (lifetime != NULL && (!values_parse_duration(lifetime, &ms) || ms < 1000)) {

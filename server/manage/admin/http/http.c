@@ -658,7 +658,9 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
             answer,
             MHD_HTTP_FORBIDDEN,
             "this needs the role %s; the %s has the role %s",
-            in->route->role == ROLE_PREFIX ? "admin or prefix" : role_name(in->route->role),
+            in->route->role == ROLE_PREFIX    ? "admin or prefix"
+            : in->route->role == ROLE_METRICS ? "read or metrics"
+                                              : role_name(in->route->role),
             is_session ? "session" : "token",
             role_name(in->grant.role));
     }

@@ -26,7 +26,7 @@
  */
 
 _Static_assert((int)TOKEN_HASH_SIZE == (int)TOKEN_FILE_HASH, "a hash is a hash");
-_Static_assert((int)ROLE_PREFIX == (int)CLUSTER_TOKEN_ROLES, "a cluster token can have each role");
+_Static_assert((int)ROLE_METRICS == (int)CLUSTER_TOKEN_ROLES, "a cluster token can have each role");
 
 struct failures {
     struct ip4 from;

@@ -209,7 +209,8 @@ int ctl_token_add(const struct ctl_line *line)
         return refuse_name();
     }
     if (role == ROLE_NONE) {
-        return ctl_fail(CTL_USAGE, "token add needs --role read, operate, admin or prefix");
+        return ctl_fail(
+            CTL_USAGE, "token add needs --role read, operate, admin, prefix or metrics");
     }
     if (!check_options(line)) {
         return CTL_USAGE;
