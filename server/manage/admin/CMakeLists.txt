@@ -112,6 +112,7 @@ add_library(admin STATIC
   http/listen.c
   http/password_queue.c
   http/plain_http.c
+  http/provider_session.c
   http/sessions.c
   http/source.c
   http/tokens.c

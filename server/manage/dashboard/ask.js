@@ -1,6 +1,7 @@
 // Asks the node. Over HTTPS the browser adds the cookie of the session, which no script can read.
 
 import { afterClick } from "./busy.js";
+import { keyHeader } from "./session_key.js";
 import { state } from "./state.js";
 
 const PATIENCE_MS = 20000;
@@ -25,7 +26,7 @@ export async function ask(path, { method = "GET", body, headers = {}, signal, pa
   const answer = await fetch(path, {
     method,
     body: body === undefined || typeof body === "string" || body instanceof Blob ? body : JSON.stringify(body),
-    headers: { "Content-Type": "application/json", ...headers }, // which no other site can send
+    headers: { "Content-Type": "application/json", ...keyHeader, ...headers }, // which no other site can send
     cache: "no-store",
     signal: signal && AbortSignal.any ? AbortSignal.any([signal, patience]) : patience,
   }).catch((error) => {

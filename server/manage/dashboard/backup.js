@@ -3,6 +3,7 @@
 import { Refused, Unable } from "./ask.js";
 import { h } from "./dom.js";
 import { nodeTitle } from "./nodes.js";
+import { keyHeader } from "./session_key.js";
 import { act, tell } from "./tell.js";
 import { ago, prose, sentence } from "./words.js";
 
@@ -39,7 +40,7 @@ let isSaving = false;
  * @param {string} name
  */
 async function fetchSnapshot(path, name) {
-  const answer = await fetch(path, { cache: "no-store" });
+  const answer = await fetch(path, { cache: "no-store", headers: keyHeader });
   if (!answer.ok) {
     const problem = await answer.json();
     throw answer.status === 401 ? new Refused(problem.detail) : new Unable(problem, answer.status);

@@ -241,7 +241,7 @@ static bool check_claims(
             "the ID token is for another audience than the client \"%s\"",
             oidc_quote(expected->client_id, shown));
     }
-    if (!has_text(claims, "nonce", expected->nonce)) {
+    if (expected->nonce != NULL && !has_text(claims, "nonce", expected->nonce)) {
         return oidc_fail(error, OIDC_PROVIDER, "the ID token lacks the nonce of this sign-in");
     }
     if (has_text(claims, "sub", "")) {

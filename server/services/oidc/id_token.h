@@ -13,8 +13,9 @@ enum { ID_TOKEN_SKEW_S = 60 }; /* by how much the clocks of node and provider ma
 
 struct id_token_expected {
     const json_t *keys; /* the provider's JWK Set (RFC 7517, 5) */
-    const char *issuer, *client_id, *nonce;
-    int64_t now_s; /* since 1970 */
+    const char *issuer, *client_id;
+    const char *nonce; /* NULL after a refresh, which has none of its own */
+    int64_t now_s;     /* since 1970 */
 };
 
 /* Returns the claims of the compact JWS @token as a new object, or NULL with @error. */

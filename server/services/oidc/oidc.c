@@ -26,8 +26,10 @@
  * - A stolen code, or a forged or replayed return: PKCE and `state` bind it to a cookie of the
  *   browser that began, for one use within five minutes. A wrong `state` or code counts towards the
  *   lockout of the address.
- * - Leaked tokens or secrets: The provider's tokens are dropped after the sign-in. They, the code
- *   and the client secret appear in no log, response or table.
+ * - Leaked tokens or secrets: Of the provider's tokens, only the refresh token is kept, in memory.
+ *   They, the code and the client secret appear in no log, response or table.
+ * - A person who was removed, or has lost a group: A session lasts only while the provider confirms
+ *   it (server/manage/admin/http/sessions.h).
  * - A person who takes another's name: The log has the provider's permanent ID beside the name
  *   (`event=signed-in`, `subject`).
  * - A provider that hangs or sends garbage: A step gets 10 seconds. Responses and waiting sign-ins
@@ -348,44 +350,98 @@ static json_t *verified_claims(
     return claims;
 }
 
+/* Returns the claims that the response @tokens leads to, or NULL. @nonce is NULL for a refresh, which
+ * need not bring an ID token (OpenID Connect Core, 12.2). */
+static json_t *claims_of(
+    struct provider *p, const json_t *tokens, const char *nonce, struct oidc_error *error)
+{
+    if (nonce == NULL && member_text(tokens, "id_token")[0] == '\0' &&
+        json_object_get(p->metadata, "userinfo_endpoint") != NULL) {
+        return provider_user_info(p, member_text(tokens, "access_token"), error);
+    }
+
+    json_t *claims = verified_claims(p, tokens, nonce, error);
+
+    if (claims != NULL && !complete_claims(p, tokens, claims, error)) {
+        json_decref(claims);
+        return NULL;
+    }
+    return claims;
+}
+
+/* Asks who the person is: with the @code of the attempt @a, or without @a by the refresh token. */
 static bool identify(
     const struct oidc_use *use,
     const struct attempt *a,
     const char *code,
-    struct person *ret_person,
+    struct oidc_identity *identity,
     struct oidc_error *error)
 {
-    struct oidc *o = use->oidc;
     struct provider p;
-    json_t *tokens = provider_open(&p, &use->config, o->stop_fd, error)
-                         ? provider_redeem(&p, code, a->verifier, error)
-                         : NULL;
-    json_t *claims = tokens == NULL ? NULL : verified_claims(&p, tokens, a->nonce, error);
-    bool is_known = claims != NULL && complete_claims(&p, tokens, claims, error) &&
-                    person_from_claims(&use->config, p.host, claims, ret_person, error);
+    json_t *tokens = NULL;
 
+    if (provider_open(&p, &use->config, use->oidc->stop_fd, error)) {
+        tokens = a != NULL ? provider_redeem(&p, code, a->verifier, error)
+                           : provider_refresh(&p, identity->refresh_token, error);
+    }
+
+    json_t *claims =
+        tokens == NULL ? NULL : claims_of(&p, tokens, a == NULL ? NULL : a->nonce, error);
+    const bool is_known =
+        claims != NULL &&
+        person_from_claims(&use->config, p.host, claims, &identity->person, error);
+
+    if (is_known && member_text(tokens, "refresh_token")[0] != '\0') { /* else the old one stays */
+        oidc_identity_deinit(identity);
+        identity->refresh_token = strdup(member_text(tokens, "refresh_token"));
+    }
     json_decref(claims);
     json_decref(tokens);
     provider_close(&p);
     return is_known;
 }
 
+void oidc_identity_deinit(struct oidc_identity *identity)
+{
+    if (identity->refresh_token != NULL) {
+        explicit_bzero(identity->refresh_token, strlen(identity->refresh_token));
+        free(identity->refresh_token);
+        identity->refresh_token = NULL;
+    }
+}
+
 bool oidc_finish(
     const struct oidc_use *use,
     const struct oidc_return *back,
-    struct person *ret_person,
+    struct oidc_identity *ret_identity,
     struct oidc_error *error)
 {
     struct oidc *o = use->oidc;
     struct attempt a;
     bool is_known = check_return(use, back, &a, error) && begin_waiting(o, back->from, error);
 
+    ret_identity->refresh_token = NULL;
     if (is_known) {
-        is_known = identify(use, &a, member_text(back->response, "code"), ret_person, error);
+        is_known = identify(use, &a, member_text(back->response, "code"), ret_identity, error);
         end_waiting(o, back->from);
     }
     if (!is_known) {
         log_refusal(o, back->from, error);
+    }
+    return is_known;
+}
+
+bool oidc_refresh(const struct oidc_use *use, struct ip4 from, struct oidc_identity *identity)
+{
+    struct oidc_error error;
+    bool is_known = begin_waiting(use->oidc, from, &error);
+
+    if (is_known) {
+        is_known = identify(use, NULL, NULL, identity, &error);
+        end_waiting(use->oidc, from);
+    }
+    if (!is_known) {
+        log_refusal(use->oidc, from, &error);
     }
     return is_known;
 }

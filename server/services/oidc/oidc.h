@@ -8,7 +8,7 @@
 /*
  * A relying party of OpenID Connect: the authorization code flow with PKCE. Thread-safe.
  *
- * The provider is contacted only while somebody signs in, on the caller's thread, so the node
+ * The provider is contacted only while somebody signs in or has a session confirmed, on the caller's thread, so the node
  * starts and serves without it. The callers are not authenticated. Only a few may wait for the
  * provider at a time, so that one that hangs leaves the API's connections to links and tokens.
  */
@@ -62,11 +62,23 @@ struct oidc_return {
     const json_t *response; /* the parameters of the redirect (RFC 6749, 4.1.2) */
 };
 
+/* What the provider has said of a person. */
+struct oidc_identity {
+    struct person person;
+    char *refresh_token; /* malloc()ed; NULL if the provider has sent none */
+};
+
+void oidc_identity_deinit(struct oidc_identity *identity);
+
 /* Finishes an attempt. Returns false with @error. */
 bool oidc_finish(
     const struct oidc_use *use,
     const struct oidc_return *back,
-    struct person *ret_person,
+    struct oidc_identity *ret_identity,
     struct oidc_error *error);
+
+/* Asks the provider again by the refresh token of @identity, and updates that. Returns false, and
+ * logs why, unless the provider names a person who has a role. The caller compares the subject. */
+bool oidc_refresh(const struct oidc_use *use, struct ip4 from, struct oidc_identity *identity);
 
 #endif

@@ -239,7 +239,8 @@ json_t *provider_keys(struct provider *p, struct oidc_error *error)
 
 /* The secrets of a request for tokens. */
 struct grant {
-    const char *code, *verifier, *client_secret;
+    const char *code; /* or the refresh token */
+    const char *verifier, *client_secret;
 };
 
 /* Posts @form to the token endpoint, with the client's credentials (RFC 6749, 2.3.1). */
@@ -290,33 +291,54 @@ static bool has_refused_code(const struct provider *p)
     return p->status / 100 == 4 && p->status != 429 && p->refusal[0] != '\0';
 }
 
+/* Adds the client's secret to @grant, posts @form, and wipes it. */
+static json_t *request_tokens(
+    struct provider *p, struct strbuf *form, struct grant grant, struct oidc_error *error)
+{
+    struct secret secret;
+    const char *unreadable = secret_get(p->config->secret, p->config->secret_file, &secret);
+    json_t *body = NULL;
+
+    p->status = 0;
+    if (unreadable != NULL) {
+        (void)oidc_fail(error, OIDC_UNABLE, "this node cannot use its secret-file: %s", unreadable);
+    } else {
+        grant.client_secret = secret.text;
+        body = post_as_client(p, form, &grant, error);
+        secret_wipe(&secret);
+    }
+    explicit_bzero(form->at, form->n);
+    return body;
+}
+
 json_t *provider_redeem(
     struct provider *p, const char *code, const char *verifier, struct oidc_error *error)
 {
     char text[FORM_MAX];
     char return_url[PROVIDER_RETURN_MAX];
     struct strbuf form = strbuf_of(text, sizeof text);
-    struct secret secret;
-    const char *unreadable = secret_get(p->config->secret, p->config->secret_file, &secret);
 
-    p->status = 0;
-    if (unreadable != NULL) {
-        (void)oidc_fail(error, OIDC_UNABLE, "this node cannot use its secret-file: %s", unreadable);
-        return NULL;
-    }
     strbuf_printf(&form, "grant_type=authorization_code");
     add_parameter(&form, "code", code);
     add_parameter(&form, "redirect_uri", provider_return_url(p->config, return_url));
     add_parameter(&form, "code_verifier", verifier);
 
-    json_t *body = post_as_client(p, &form, &(struct grant){ code, verifier, secret.text }, error);
+    json_t *body = request_tokens(p, &form, (struct grant){ code, verifier, NULL }, error);
 
-    secret_wipe(&secret);
-    explicit_bzero(text, sizeof text);
     if (body == NULL && !provider_refused_client(p) && has_refused_code(p)) {
         error->fault = OIDC_BAD_ATTEMPT;
     }
     return body;
+}
+
+json_t *provider_refresh(struct provider *p, const char *refresh_token, struct oidc_error *error)
+{
+    char text[FORM_MAX];
+    struct strbuf form = strbuf_of(text, sizeof text);
+
+    strbuf_printf(&form, "grant_type=refresh_token");
+    add_parameter(&form, "refresh_token", refresh_token);
+    return request_tokens(p, &form, (struct grant){ .code = refresh_token }, error);
 }
 
 json_t *provider_user_info(struct provider *p, const char *access_token, struct oidc_error *error)

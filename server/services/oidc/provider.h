@@ -50,6 +50,7 @@ char *provider_authorization_url(
 json_t *provider_keys(struct provider *p, struct oidc_error *error);
 json_t *provider_redeem(
     struct provider *p, const char *code, const char *verifier, struct oidc_error *error);
+json_t *provider_refresh(struct provider *p, const char *refresh_token, struct oidc_error *error);
 json_t *provider_user_info(struct provider *p, const char *access_token, struct oidc_error *error);
 
 /* After a failed provider_redeem(): returns true if the client ID or the secret was at fault. */

@@ -49,8 +49,9 @@ static struct credentials begin(struct grant grant)
 {
     char secret[TOKEN_CODE_MAX];
 
-    assert_true(sessions_begin(sessions, &grant, start, secret));
-    return sessions_credentials(sessions, secret);
+    assert_true(
+        sessions_begin(sessions, &grant, (struct session_ties){ NULL, NULL }, start, secret));
+    return sessions_credentials(sessions, secret, NULL);
 }
 
 static bool is_open(struct credentials credentials, struct moment now)
@@ -66,7 +67,8 @@ TEST(a_link_works_once_and_tells_who_came)
     assert_int_equal(strlen(code), 26);
     assert_false(redeem("", start));
     assert_false(redeem(code + 1, start));
-    assert_false(is_open(sessions_credentials(sessions, code), start)); /* a code is no cookie */
+    assert_false(
+        is_open(sessions_credentials(sessions, code, NULL), start)); /* a code is no cookie */
     assert_int_equal(state_of(number, start), SESSION_LINK_WAITING);
     assert_true(redeem(code, after(SESSION_LINK_MS - 1, SESSION_LINK_MS - 1)));
     assert_int_equal(found.role, ROLE_READ);

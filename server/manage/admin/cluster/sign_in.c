@@ -13,6 +13,7 @@
 #include "server/manage/admin/http/certificate.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/status/routes.h"
+#include "server/services/oidc/oidc.h"
 
 /* Authentication endpoints: the caller's role (/v1/access), one-time sign-in links
  * (/v1/invitations), and browser sessions (/v1/session). */
@@ -161,8 +162,11 @@ void sign_in_begin(
     const struct http_request *request,
     struct http_answer *answer,
     struct grant *grant,
-    const char *subject)
+    const struct oidc_identity *identity)
 {
+    const char *subject = identity == NULL ? NULL : identity->person.subject;
+    const struct session_ties ties = { http_header(request, SESSION_KEY_HEADER),
+                                       identity == NULL ? NULL : identity->refresh_token };
     char author[LOG_TEXT_MAX];
     char id[LOG_TEXT_MAX];
     char secret[TOKEN_CODE_MAX];
@@ -178,7 +182,7 @@ void sign_in_begin(
     }
     (void)sessions_end(
         &request->credentials, moment_now()); /* its cookie is about to be replaced */
-    if (!sessions_begin(request->sessions, grant, moment_now(), secret)) {
+    if (!sessions_begin(request->sessions, grant, ties, moment_now(), secret)) {
         return;
     }
     log_info(

@@ -5,6 +5,8 @@
 
 /* What all ways to sign in share. */
 
+struct oidc_identity;
+
 /* Returns true if a browser may sign in with this request: it came over HTTPS, and from this node's
  * own page. Otherwise it fills in @answer. */
 bool sign_in_is_allowed(const struct http_request *request, struct http_answer *answer);
@@ -13,13 +15,13 @@ bool sign_in_is_allowed(const struct http_request *request, struct http_answer *
 void sign_in_set_cookie(
     struct http_answer *answer, const char *name, const char *value, int seconds);
 
-/* Creates a session for @grant, logs it, and answers with its cookie. @subject is the person's ID
- * at the identity provider, or NULL. */
+/* Creates a session for @grant, logs it, and answers with its cookie. @identity is NULL unless
+ * the person comes from the identity provider. */
 void sign_in_begin(
     const struct http_request *request,
     struct http_answer *answer,
     struct grant *grant,
-    const char *subject);
+    const struct oidc_identity *identity);
 
 /* Logs a link to the accounts at @site, which signs one browser in as an admin within an hour.
  * Returns false if no random bytes are available. Loop thread only. */

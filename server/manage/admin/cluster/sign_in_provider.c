@@ -116,22 +116,22 @@ static void finish(
         request->connection, MHD_COOKIE_KIND, attempt_cookie(request, name));
     const struct oidc_return back = { request->from, cookie == NULL ? "" : cookie, response };
     struct oidc_error error;
-    struct person person;
+    CLEANUP(oidc_identity_deinit) struct oidc_identity identity = { .refresh_token = NULL };
     CLEANUP(oidc_use_deinit) struct oidc_use use = { .oidc = NULL };
 
     if (!may_try(request, answer, &use)) {
         return;
     }
-    if (!oidc_finish(&use, &back, &person, &error)) {
+    if (!oidc_finish(&use, &back, &identity, &error)) {
         refuse(request, answer, &error);
         return;
     }
 
-    struct grant grant = { .role = person.role, .is_from_provider = true };
+    struct grant grant = { .role = identity.person.role, .is_from_provider = true };
 
-    (void)snprintf(grant.author, sizeof grant.author, "%s", person.name);
-    if (token_hash(person.subject, grant.subject)) {
-        sign_in_begin(request, answer, &grant, person.subject);
+    (void)snprintf(grant.author, sizeof grant.author, "%s", identity.person.name);
+    if (token_hash(identity.person.subject, grant.subject)) {
+        sign_in_begin(request, answer, &grant, &identity);
     }
     if (!oidc_use_is_current(&use)) { /* the change came too early to end this session */
         sessions_end_of_provider(request->sessions);

@@ -23,6 +23,7 @@
 #include "server/manage/admin/http/deputy.h"
 #include "server/manage/admin/http/kea_http.h"
 #include "server/manage/admin/http/plain_http.h"
+#include "server/manage/admin/http/provider_session.h"
 #include "server/manage/admin/http/source.h"
 #include "server/services/json/bounded.h"
 #include "server/services/json/real.h"
@@ -609,7 +610,12 @@ static void authenticate(
         check_token(h, connection, in);
     } else {
         /* A bad cookie is no failed attempt: open tabs send a stale one after each restart. */
-        in->credentials = sessions_credentials(h->sessions, secret);
+        in->credentials =
+            sessions_credentials(h->sessions, secret, header_of(connection, SESSION_KEY_HEADER));
+        /* A sign-in by password must not wait for a provider that hangs. */
+        if (in->route != NULL && in->route->role != ROLE_NONE) {
+            provider_session_confirm(&in->credentials, h->oidc, in->from);
+        }
         in->access = sessions_find(&in->credentials, moment_now(), &in->grant) ? 0 : TOKENS_UNKNOWN;
         in->foreign = http_check_origin(connection, is_change);
     }

@@ -1,6 +1,7 @@
 #include "server/manage/admin/http/sessions.h"
 
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -22,10 +23,15 @@ struct entry {
     struct grant grant;
     bool is_used; /* a link that `browser` has redeemed */
     struct session_browser browser;
+    /* of a session from the identity provider */
+    struct moment confirmed;
+    char *refresh_token; /* NULL if there is none, or while `is_confirming` */
+    bool is_confirming;
 };
 
 struct sessions {
     pthread_mutex_t lock; /* guards all members; taken before the lock of the tokens */
+    pthread_cond_t confirmation_ended;
     uint64_t n_links, n_sessions;
     struct entry links[SESSION_LINKS_MAX]; /* a ring, indexed by number */
     struct entry sessions[SESSIONS_MAX];
@@ -44,13 +50,33 @@ int sessions_new(struct sessions **ret_sessions)
         free(s);
         return ERR_NOMEM;
     }
+    s->confirmation_ended = (pthread_cond_t)PTHREAD_COND_INITIALIZER;
     *ret_sessions = s;
     return 0;
+}
+
+static void forget(char **secret)
+{
+    if (*secret != NULL) {
+        explicit_bzero(*secret, strlen(*secret));
+        free(*secret);
+        *secret = NULL;
+    }
+}
+
+static void close_entry(struct entry *e)
+{
+    e->is_open = false;
+    forget(&e->refresh_token);
 }
 
 struct sessions *sessions_free(struct sessions *s)
 {
     if (s != NULL) {
+        for (unsigned i = 0; i < SESSIONS_MAX; i++) {
+            close_entry(&s->sessions[i]);
+        }
+        (void)pthread_cond_destroy(&s->confirmation_ended);
         (void)pthread_mutex_destroy(&s->lock);
         free(s);
     }
@@ -64,20 +90,39 @@ static struct moment after(struct moment now, int64_t ms)
     return (struct moment){ now.monotonic_ms + ms, now.wall_ms + ms };
 }
 
+static bool is_before(struct moment now, struct moment end)
+{
+    return now.monotonic_ms < end.monotonic_ms && now.wall_ms < end.wall_ms;
+}
+
+/* Hashes @secret together with the browser's @key, which may be NULL. */
+static bool hash_with_key(const char *secret, const char *key, uint8_t ret_hash[TOKEN_HASH_SIZE])
+{
+    char both[4 * TOKEN_CODE_MAX];
+
+    if (key == NULL) {
+        return token_hash(secret, ret_hash);
+    }
+    /* No header can contain the line break, so a cookie cannot stand in for both. */
+    (void)snprintf(both, sizeof both, "%s\n%s", secret, key);
+    return token_hash(both, ret_hash);
+}
+
 /* Generates the secret of a new entry. */
-static bool draw(struct entry *e, char ret_secret[TOKEN_CODE_MAX])
+static bool draw(struct entry *e, const char *key, char ret_secret[TOKEN_CODE_MAX])
 {
     e->is_open = true;
-    return token_new_code(ret_secret) && token_hash(ret_secret, e->hash);
+    return token_new_code(ret_secret) && hash_with_key(ret_secret, key, e->hash);
 }
 
 /* Closes @e permanently if it has expired, or its token no longer has the role. Returns whether it
  * is still open. */
 static bool stays_open(struct entry *e, struct moment now)
 {
-    e->is_open = e->is_open && now.monotonic_ms < e->grant.ends.monotonic_ms &&
-                 now.wall_ms < e->grant.ends.wall_ms &&
-                 role_permits(tokens_role(&e->grant.token), e->grant.role);
+    if (e->is_open && !(is_before(now, e->grant.ends) &&
+                        role_permits(tokens_role(&e->grant.token), e->grant.role))) {
+        close_entry(e);
+    }
     return e->is_open;
 }
 
@@ -111,7 +156,7 @@ uint64_t sessions_add_link(
 {
     struct entry link = { .grant = *grant };
 
-    if (!draw(&link, ret_code)) {
+    if (!draw(&link, NULL, ret_code)) {
         return 0;
     }
     (void)pthread_mutex_lock(&s->lock);
@@ -208,34 +253,54 @@ static struct entry *find_slot(struct sessions *s, const struct grant *grant, st
 }
 
 bool sessions_begin(
-    struct sessions *s, struct grant *grant, struct moment now, char ret_secret[TOKEN_CODE_MAX])
+    struct sessions *s,
+    struct grant *grant,
+    struct session_ties ties,
+    struct moment now,
+    char ret_secret[TOKEN_CODE_MAX])
 {
-    struct entry session = { .grant = *grant };
+    const bool is_brief = grant->is_from_provider && ties.refresh_token == NULL;
+    struct entry session = { .grant = *grant, .confirmed = now };
 
-    session.grant.ends = after(now, SESSION_MS);
-    if (!draw(&session, ret_secret)) {
+    session.grant.ends = after(now, is_brief ? SESSION_CONFIRMED_MS : SESSION_MS);
+    if (!draw(&session, ties.key, ret_secret)) {
         return false;
     }
+    if (ties.refresh_token != NULL) {
+        session.refresh_token = strdup(ties.refresh_token);
+        if (session.refresh_token == NULL) {
+            return false;
+        }
+    }
     (void)pthread_mutex_lock(&s->lock);
+
+    struct entry *slot = find_slot(s, grant, now);
+
+    close_entry(slot);
     session.number = ++s->n_sessions;
-    *find_slot(s, grant, now) = session;
+    *slot = session;
     (void)pthread_mutex_unlock(&s->lock);
     *grant = session.grant;
     return true;
 }
 
-struct credentials sessions_credentials(struct sessions *s, const char *secret)
+struct credentials sessions_credentials(struct sessions *s, const char *secret, const char *key)
 {
     struct credentials credentials = { .sessions = s };
 
-    (void)token_hash(secret, credentials.session); /* on failure, all zeros match no open session */
+    /* On failure, all zeros match no open session. */
+    (void)hash_with_key(secret, key, credentials.session);
     return credentials;
 }
 
-/* Looks up the session of @credentials, and closes it unless @stays. Returns false if there is
- * none. */
-static bool visit(
-    const struct credentials *credentials, struct moment now, bool stays, struct grant *ret_grant)
+/* Returns the open session of @credentials, or NULL. The caller has the lock. */
+static struct entry *session_of(const struct credentials *credentials, struct moment now)
+{
+    return find(credentials->sessions->sessions, SESSIONS_MAX, credentials->session, now);
+}
+
+bool sessions_find(
+    const struct credentials *credentials, struct moment now, struct grant *ret_grant)
 {
     struct sessions *s = credentials->sessions;
 
@@ -244,27 +309,90 @@ static bool visit(
     }
     (void)pthread_mutex_lock(&s->lock);
 
-    struct entry *session = find(s->sessions, SESSIONS_MAX, credentials->session, now);
+    const struct entry *e = session_of(credentials, now);
+    const bool counts = e != NULL && (!e->grant.is_from_provider ||
+                                      is_before(now, after(e->confirmed, SESSION_CONFIRMED_MS)));
 
-    if (session != NULL) {
-        session->is_open = stays;
-        *ret_grant = session->grant;
+    if (counts) {
+        *ret_grant = e->grant;
     }
     (void)pthread_mutex_unlock(&s->lock);
-    return session != NULL;
+    return counts;
 }
 
-bool sessions_find(
+/* Returns the refresh token of a session that is due, which the caller must then confirm; or NULL. */
+static char *begin_confirming(
     const struct credentials *credentials, struct moment now, struct grant *ret_grant)
 {
-    return visit(credentials, now, true, ret_grant);
+    struct sessions *s = credentials->sessions;
+    struct entry *e = NULL;
+    char *token = NULL;
+
+    (void)pthread_mutex_lock(&s->lock);
+    while ((e = session_of(credentials, now)) != NULL && e->is_confirming) {
+        (void)pthread_cond_wait(&s->confirmation_ended, &s->lock);
+    }
+    if (e != NULL && e->refresh_token != NULL &&
+        !is_before(now, after(e->confirmed, SESSION_CONFIRM_AFTER_MS))) {
+        token = e->refresh_token;
+        e->refresh_token = NULL;
+        e->is_confirming = true;
+        *ret_grant = e->grant;
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+    return token;
+}
+
+void sessions_confirm(
+    const struct credentials *credentials,
+    struct moment now,
+    session_confirmer *confirm,
+    void *data)
+{
+    struct sessions *s = credentials->sessions;
+    struct grant grant;
+    char *token = begin_confirming(credentials, now, &grant);
+
+    if (token == NULL) {
+        return;
+    }
+
+    const enum role role = confirm(data, &grant, &token);
+
+    (void)pthread_mutex_lock(&s->lock);
+
+    struct entry *e = session_of(credentials, now); /* it may have ended meanwhile */
+
+    if (e != NULL && role != ROLE_NONE) {
+        e->grant.role = role;
+        e->confirmed = now;
+        e->refresh_token = token;
+        e->is_confirming = false;
+        token = NULL;
+    } else if (e != NULL) {
+        close_entry(e);
+    }
+    (void)pthread_cond_broadcast(&s->confirmation_ended);
+    (void)pthread_mutex_unlock(&s->lock);
+    forget(&token);
 }
 
 bool sessions_end(const struct credentials *credentials, struct moment now)
 {
-    struct grant grant;
+    struct sessions *s = credentials->sessions;
 
-    return visit(credentials, now, false, &grant);
+    if (s == NULL) {
+        return false;
+    }
+    (void)pthread_mutex_lock(&s->lock);
+
+    struct entry *e = session_of(credentials, now);
+
+    if (e != NULL) {
+        close_entry(e);
+    }
+    (void)pthread_mutex_unlock(&s->lock);
+    return e != NULL;
 }
 
 unsigned sessions_end_all(struct sessions *s, struct moment now)
@@ -274,7 +402,7 @@ unsigned sessions_end_all(struct sessions *s, struct moment now)
     (void)pthread_mutex_lock(&s->lock);
     for (unsigned i = 0; i < SESSIONS_MAX; i++) {
         n += stays_open(&s->sessions[i], now);
-        s->sessions[i].is_open = false;
+        close_entry(&s->sessions[i]);
     }
     for (unsigned i = 0; i < SESSION_LINKS_MAX; i++) {
         s->links[i].is_open = false;
@@ -287,7 +415,9 @@ void sessions_end_of_provider(struct sessions *s)
 {
     (void)pthread_mutex_lock(&s->lock);
     for (unsigned i = 0; i < SESSIONS_MAX; i++) {
-        s->sessions[i].is_open = s->sessions[i].is_open && !s->sessions[i].grant.is_from_provider;
+        if (s->sessions[i].grant.is_from_provider) {
+            close_entry(&s->sessions[i]);
+        }
     }
     (void)pthread_mutex_unlock(&s->lock);
 }

@@ -11,15 +11,26 @@
  * cookie. Only their hashes are stored, and only in memory, so a restart signs everybody out. A
  * link or session that was created with a token ends when the token is removed, and the session of
  * an account when that changes.
+ *
+ * Browsers send a cookie to every port of a host. So the dashboard also sends a random key, which it
+ * keeps where only its own origin can read it. A session works only with the key, or the lack of
+ * one, with which it began.
+ *
+ * A session from the identity provider counts only for a while after the provider has last confirmed
+ * the person. Without a refresh token, it ends then.
  */
 enum {
     SESSION_MS = 12 * 60 * 60 * 1000,
+    SESSION_CONFIRMED_MS = 15 * 60 * 1000,
+    SESSION_CONFIRM_AFTER_MS = 10 * 60 * 1000, /* earlier, so that no long response is cut off */
     SESSION_LINK_MS = 2 * 60 * 1000,
     SESSIONS_MAX = 256,      /* beyond this, the oldest is evicted */
     SESSIONS_OF_TOKEN = 16,  /* per token or person, so that one cannot evict all others */
     SESSION_LINKS_MAX = 32,  /* beyond this, the oldest is evicted */
     SESSION_AUTHOR_MAX = 65, /* with its NUL */
 };
+
+#define SESSION_KEY_HEADER "Leasehold-Key"
 
 /* A time on both clocks. A session expires as soon as either clock says so, because the wall clock
  * can be set back, and the monotonic clock stops while the host is suspended. */
@@ -90,16 +101,40 @@ bool sessions_redeem(
 enum session_link_state sessions_link_state(
     struct sessions *s, uint64_t number, struct moment now, struct session_browser *ret_browser);
 
-/* Creates a session, and sets grant->ends. Returns false if no random bytes are available. */
+/* What a session is bound to. Each may be NULL. */
+struct session_ties {
+    const char *key;           /* of the browser */
+    const char *refresh_token; /* of the identity provider */
+};
+
+/* Creates a session, and sets grant->ends. Returns false when out of memory or of randomness. */
 bool sessions_begin(
-    struct sessions *s, struct grant *grant, struct moment now, char ret_secret[TOKEN_CODE_MAX]);
+    struct sessions *s,
+    struct grant *grant,
+    struct session_ties ties,
+    struct moment now,
+    char ret_secret[TOKEN_CODE_MAX]);
 
-/* Returns the credentials for the cookie value @secret, without checking them. */
-struct credentials sessions_credentials(struct sessions *s, const char *secret);
+/* Returns the credentials for the cookie value @secret and the browser's @key, which may be NULL,
+ * without checking them. */
+struct credentials sessions_credentials(struct sessions *s, const char *secret, const char *key);
 
-/* Looks up the session of @credentials. Returns false if there is none, or it has expired. */
+/* Looks up the session of @credentials. Returns false if there is none, or it has expired, or its
+ * confirmation is overdue. */
 bool sessions_find(
     const struct credentials *credentials, struct moment now, struct grant *ret_grant);
+
+/* Asks the provider about the person of @grant. Returns the present role, or ROLE_NONE. It may
+ * replace the malloc()ed *@refresh_token. */
+typedef enum role session_confirmer(void *data, const struct grant *grant, char **refresh_token);
+
+/* If the session of @credentials is due for a confirmation, gives it the role that @confirm returns,
+ * or ends it. Other callers for that session wait meanwhile, as a refresh token may work only once. */
+void sessions_confirm(
+    const struct credentials *credentials,
+    struct moment now,
+    session_confirmer *confirm,
+    void *data);
 
 /* Ends the session of @credentials. Returns false if there was none. */
 bool sessions_end(const struct credentials *credentials, struct moment now);

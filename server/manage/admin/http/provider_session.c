@@ -1,0 +1,29 @@
+#include "server/manage/admin/http/provider_session.h"
+
+#include "base/own.h"
+#include "server/services/oidc/oidc.h"
+
+struct asker {
+    struct oidc *oidc;
+    struct ip4 from;
+};
+
+static enum role ask_provider(void *data, const struct grant *grant, char **refresh_token)
+{
+    const struct asker *asker = data;
+    struct oidc_identity identity = { .refresh_token = *refresh_token };
+    CLEANUP(oidc_use_deinit) struct oidc_use use = { .oidc = NULL };
+    uint8_t subject[TOKEN_HASH_SIZE];
+    const bool is_same =
+        oidc_use_init(&use, asker->oidc) && oidc_refresh(&use, asker->from, &identity) &&
+        token_hash(identity.person.subject, subject) && token_hash_equal(subject, grant->subject);
+
+    *refresh_token = identity.refresh_token;
+    return is_same ? identity.person.role : ROLE_NONE;
+}
+
+void provider_session_confirm(
+    const struct credentials *credentials, struct oidc *oidc, struct ip4 from)
+{
+    sessions_confirm(credentials, moment_now(), ask_provider, &(struct asker){ oidc, from });
+}
