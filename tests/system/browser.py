@@ -215,6 +215,19 @@ class Browser:
         self.driver.get("about:blank")
         self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
 
+    def forget_drafts(self):
+        """Empties the browser's storage, except for the key of the session."""
+        self.driver.execute_script("Object.keys(localStorage).filter((name) => name !== 'leasehold-key')"
+                                   ".forEach((name) => localStorage.removeItem(name))")
+
+    def key_header(self):
+        """What the page sends beside its cookie."""
+        return {"Leasehold-Key": self.driver.execute_script("return localStorage.getItem('leasehold-key')")}
+
+    def status_of_put(self, path):
+        return self.driver.execute_script("return fetch(arguments[0], {method: 'PUT', headers: arguments[1]}).then((a) => a.status)",
+                                          path, {"Content-Type": "application/json", **self.key_header()})
+
     def enter(self, node, role, page="home"):
         """Shows the token of a role, as a person does."""
         self.forget_session()

@@ -177,6 +177,8 @@ class OwnProvider(Provider):
             shown = [urllib.parse.unquote_plus(part) for part in basic.split(":")]
         if shown != [CLIENT, self.secret]:
             return 401, {"error": "invalid_client", "error_description": f"not {shown}"}
+        if form["grant_type"] == "refresh_token":
+            return self.refresh(form["refresh_token"])
         asked = self.codes.pop(form["code"], None)
         if not asked or (form["grant_type"], form["redirect_uri"], b64(hashlib.sha256(form["code_verifier"].encode()).digest())) \
                 != ("authorization_code", asked["redirect_uri"], asked["code_challenge"]):
@@ -185,6 +187,14 @@ class OwnProvider(Provider):
         self.issued += [form["code_verifier"], token.split(".")[1], secrets.token_urlsafe()]
         return 200, changed({"id_token": token, "access_token": self.issued[-1], "token_type": "Bearer"},
                             self.twist.get("tokens", {}))
+
+    def refresh(self, token):
+        """A refresh token works once."""
+        if not self.codes.pop(token, None):
+            return 400, {"error": "invalid_grant", "error_description": f"not {token}"}
+        self.issued += [secrets.token_urlsafe(), secrets.token_urlsafe()]
+        self.codes[self.issued[-2]] = True
+        return 200, {"id_token": self.id_token(None), "refresh_token": self.issued[-2], "access_token": self.issued[-1]}
 
     def id_token(self, nonce):
         now = int(time.time()) + self.twist.get("clock", 0)
@@ -263,15 +273,19 @@ class Glewlwyd(Provider):
         self.api("POST", "mod/plugin/", {"module": "oidc", "name": "oidc", "parameters": {
             "iss": self.issuer, "jwt-type": "rsa", "jwt-key-size": "256", "key": pathlib.Path(key.path).read_text(),
             "cert": key.public.decode(), "jwks-show": True, "auth-type-code-enabled": True, "pkce-allowed": True,
+            "auth-type-refresh-enabled": True, "access-token-duration": 3600,
             "pkce-required": True, "subject-type": "public", "allowed-scope": ["openid"], "oauth-as-iss-id": True,
             "claims": [{"name": name, "user-property": source, "type": "string", "mandatory": True}
                        for name, source in (("preferred_username", "username"), ("groups", "groups"))]}})
         self.api("POST", "client/", {
             "client_id": CLIENT, "name": "Leasehold", "confidential": True, "password": SECRET, "enabled": True, "scope": [],
-            "redirect_uri": redirect_uris, "authorization_type": ["code"], "token_endpoint_auth_method": ["client_secret_basic"]})
+            "redirect_uri": redirect_uris, "authorization_type": ["code", "refresh_token"],
+            "token_endpoint_auth_method": ["client_secret_basic"]})
         for name, groups in people.items():
-            self.api("POST", "user/", {"username": name, "password": self.PASSWORD, "scope": ["openid"], "groups": groups,
-                                       "enabled": True})
+            self.api("POST", "user/", self.person(name, groups))
+
+    def person(self, name, groups):
+        return {"username": name, "password": self.PASSWORD, "scope": ["openid"], "groups": groups, "enabled": True}
 
 
 def set_provider(node, provider):

@@ -232,7 +232,7 @@ def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page
         for kind in (kind for kind in places if places[kind] == place):
             forms = {"add=": "Subnet", "grow=": "Review and apply", "field=": "More settings"}
             page.sees(next((words for form, words in forms.items() if form in place), f"Fix {kind} so."))
-        page.driver.execute_script("localStorage.clear()")
+        page.forget_drafts()
 
 
 def test_the_job_of_a_step_gives_it_a_button_whatever_its_words(lab, page):

@@ -65,7 +65,7 @@ def begin(lab, browser, text=OFFICE, page="settings/lan"):
     """These settings are in force and shown, and there is no draft."""
     status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings?force=yes", text.encode())
     assert status == 200, said
-    browser.driver.execute_script("localStorage.clear()")
+    browser.forget_drafts()
     browser.go(page)
     browser.sees(f"Version {json.loads(said)['version']}, ")
 

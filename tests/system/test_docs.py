@@ -82,8 +82,28 @@ def test_three_nodes_are_installed(office, operations):
 def test_a_node_has_the_files_of_the_table(office, install):
     with open(os.path.join(ROOT, "docs", install.name)) as f:
         listed = set(re.findall(r"`config/([\w.-]+)`", f.read()))
-    office.machines[2].sh("leasehold token add local --role read")
+    office.machines[2].sh(f"leasehold token add local --role read --tokens {HOME}/tokens")
     assert set(office.machines[2].sh(f"ls {HOME}").split()) == listed
+
+
+def test_a_token_is_the_clusters_unless_a_file_is_named(office):
+    node, other = office.machines[2], office.machines[3]
+    node.sh(f"leasehold token add desk --role admin; leasehold token add old --role admin --tokens {HOME}/tokens")
+    assert wait_for(lambda: "desk" in other.sh("leasehold token list") and "desk" in other.sh("leasehold events --audit"))
+    assert f"token list --tokens {HOME}/tokens" in node.sh("leasehold token list 2>&1")
+    node.sh("leasehold token remove desk; leasehold token remove old")
+    assert not re.search(r"^(desk|old) ", node.sh(f"leasehold token list; leasehold token list --tokens {HOME}/tokens"), re.M)
+
+
+def test_the_group_reads_the_database_and_is_no_admin(office):
+    node, member = office.machines[2], "setpriv --reuid nobody --regid nogroup --groups leasehold"
+    assert node.sh(f"{member} head -c 6 /var/lib/leasehold/leases.db") == "SQLite"
+    for command in "status", "lease list", "sql 'select count(*) from leases'", "settings show":
+        assert "sudo" not in node.sh(f"{member} leasehold {command} 2>&1")
+    for command in "token add mine --role admin", "dashboard", "block add --address 192.168.1.99", "snapshot save /tmp/mine":
+        assert "role read; run this as root" in node.sh(f"{member} leasehold {command} 2>&1", status=1)
+    assert not node.sh(f"{member} grep -rls 'PRIVATE KEY' /var/lib/leasehold /etc/leasehold || true")
+    node.sh("setpriv --reuid leasehold --regid leasehold --clear-groups leasehold token list")
 
 
 def test_a_program_signs_in_with_a_token(office):

@@ -1,7 +1,9 @@
 """People sign in at a real provider of OpenID Connect, in a real browser, with the keyboard alone."""
+import subprocess
 import textwrap
 import time
 
+import faults
 import pytest
 from browser import Browser
 from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
@@ -14,7 +16,8 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 BUTTON = f"Sign in with {ADDRESS}"
-PEOPLE = {"staff1": ["staff"], "desk1": ["staff", "help-desk"], "admin1": ["network-admins", "staff"], "guest1": ["guests"]}
+PEOPLE = {"staff1": ["staff"], "desk1": ["staff", "help-desk"], "admin1": ["network-admins", "staff"], "guest1": ["guests"],
+          "leaver1": ["network-admins"], "leaver2": ["network-admins"]}
 SECOND = "https://192.168.77.22:8443"  # browsers know node 2 by another address than its peers do
 
 
@@ -25,6 +28,7 @@ def lab():
         for node in lab.nodes.values():
             offer(node)
             lab.provider.serve(node, f", url: '{SECOND}/'" if node.number == 2 else "")
+        faults.make_skewable(lab, lab.nodes[1])
         second = lab.nodes[2]
         lab.ip(second.namespace, "address", "add", "192.168.77.22/32", "dev", "lo")
         lab.run_in(second.namespace, "iptables", "-t", "nat", "-A", "PREROUTING", "-d", "192.168.77.22", "-j", "DNAT",
@@ -100,8 +104,7 @@ def test_a_reader_comes_back_to_the_page_and_can_change_nothing(lab, browser):
 
 
 def block(browser):
-    return browser.driver.execute_script("return fetch('/v1/blocks/address/192.168.77.181', {method: 'PUT', "
-                                         "headers: {'Content-Type': 'application/json'}}).then((a) => a.status)")
+    return browser.status_of_put("/v1/blocks/address/192.168.77.181")
 
 
 def test_an_operator_is_the_author_of_a_change(lab, browser):
@@ -112,6 +115,58 @@ def test_an_operator_is_the_author_of_a_change(lab, browser):
     browser.go("activity")
     browser.sees("desk1 blocked")
     browser.looks_right("provider-signed-in")
+
+
+@pytest.fixture
+def pass_minutes(lab):
+    """Sets the wall clock of node 1 so far ahead."""
+    yield lambda minutes: faults.set_skew(lab.nodes[1], minutes * 60_000)
+    faults.set_skew(lab.nodes[1], 0)
+
+
+def test_a_session_goes_on_unnoticed_until_the_person_is_removed_and_the_draft_stays(lab, browser, pass_minutes):
+    sign_in(browser, lab.nodes[1], "leaver1", "settings/lan")
+    browser.type("Lease time", "2h")
+    browser.sees("Draft: 1 line changed")
+    browser.driver.execute_script("window.wasLoaded = true")
+    for minutes in 16, 32:
+        pass_minutes(minutes)
+        assert block(browser) == 200
+    assert browser.driver.execute_script("return window.wasLoaded")
+    browser.sees("Signed in as leaver1 (admin)", "Draft: 1 line changed")
+
+    lab.provider.api("DELETE", "user/leaver1")
+    pass_minutes(47)
+    assert block(browser) == 401
+    browser.sees(BUTTON)
+    sign_in(browser, lab.nodes[1], "admin1", "settings/lan")
+    browser.sees("Signed in as admin1 (admin)", "Draft: 1 line changed")
+    browser.forget_drafts()
+
+
+def test_a_person_loses_a_role_with_its_group_and_the_session_with_the_last(lab, browser, pass_minutes):
+    sign_in(browser, lab.nodes[1], "leaver2")
+    browser.sees("Signed in as leaver2 (admin)")
+    lab.provider.api("PUT", "user/leaver2", lab.provider.person("leaver2", ["staff"]))
+    pass_minutes(15)
+    assert block(browser) == 403
+    lab.provider.api("PUT", "user/leaver2", lab.provider.person("leaver2", ["guests"]))
+    pass_minutes(30)
+    assert block(browser) == 401
+
+
+def test_a_password_works_while_the_provider_is_down_and_confirms_nobody(lab, browser, pass_minutes):
+    subprocess.run([LEASEHOLD, "account", "add", "owner", "--role", "admin", "--socket", lab.nodes[1].socket],
+                   input="ten letters\n", text=True, check=True, capture_output=True)
+    sign_in(browser, lab.nodes[1], "admin1")
+    browser.sees("Signed in as admin1 (admin)")
+    lab.provider.stop()
+    pass_minutes(15)
+    browser.sees(BUTTON)
+    browser.type("Name", "owner")
+    browser.type("Password", "ten letters" + Keys.ENTER)
+    browser.sees("Signed in as owner (admin)")
+    lab.provider.start()
 
 
 def test_an_admin_goes_on_at_the_next_node_without_a_password(lab, browser):

@@ -8,6 +8,7 @@ import os
 import pathlib
 import subprocess
 
+import faults
 import pytest
 from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
 from https import ask, make_certificate, offer
@@ -26,6 +27,7 @@ def lab():
         node, lab.provider = lab.nodes[1], OwnProvider(lab)
         offer(node)
         lab.provider.serve(node)
+        faults.make_skewable(lab, node)
         lab.start(network())
         yield lab
         lab.provider.stop()
@@ -83,6 +85,25 @@ def test_a_person_gets_the_highest_role_and_is_the_author(node, provider):
     assert f'event=signed-in author="desk1" role=operate from={visitor.source} subject=4711' in node.log_text()
     node.ctl("dashboard", "--sign-out")
     assert status_of(node, visitor.headers) == 401
+
+
+def test_a_session_lasts_as_long_as_the_provider_confirms_the_same_person(node, provider):
+    def statuses_after(minutes, visitor, **twist):
+        provider.twist = {"clock": minutes * 60, **twist}
+        faults.set_skew(node, minutes * 60_000)
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            return set(pool.map(lambda _: status_of(node, visitor.headers), range(4)))
+
+    unconfirmed = Visitor(node).sign_in(provider)
+    provider.codes["first"], provider.twist = True, {"tokens": {"refresh_token": "first"}}
+    confirmed = Visitor(node).sign_in(provider)
+    try:
+        assert statuses_after(14, unconfirmed) == {200} and statuses_after(15, unconfirmed) == {401}
+        assert statuses_after(15, confirmed) == statuses_after(30, confirmed) == {200}
+        assert provider.asked.count("/token") == 4
+        assert statuses_after(45, confirmed, claims={"sub": "another"}, info={"sub": "another"}) == {401}
+    finally:
+        faults.set_skew(node, 0)
 
 
 RIGHT = {  # how the provider differs, and the name and the role that come of it

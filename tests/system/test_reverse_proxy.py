@@ -93,14 +93,14 @@ def test_a_browser_signs_in_and_its_change_arrives_in_the_event_stream(office, b
     browser.driver.get(office.node.sh("leasehold dashboard").split()[0].replace(NODE, f"https://{PROXY}:{port}"))
     browser.sees(f"Signed in as root at {PROXY if proxy == 'nginx' else DESK}")
     with contextlib.closing(ask(office, port, "GET", "/v1/events?follow=yes&kind=blocked")) as stream:
-        assert browser.driver.execute_script(
-            f"return fetch('{block}', {{method: 'PUT', headers: {{'Content-Type': 'application/json'}}}})"
-            ".then((a) => a.status)") == 200
+        assert browser.status_of_put(block) == 200
         assert any(stream.readline() == b"event: blocked\n" for _ in range(12))
 
     cookie = browser.driver.get_cookies()[0]
     session = {"Cookie": f"{cookie['name']}={cookie['value']}", "Content-Type": "application/json",
                "Authorization": "Basic Zm9yOnByb3h5"}  # as if the proxy had asked for a password
+    assert ask(office, port, "DELETE", block, headers=session).status == 401, "another port of the host gets the cookie too"
+    session |= browser.key_header()
     for foreign in ({"Sec-Fetch-Site": "same-site"}, {"X-Forwarded-Host": "wiki.example.net"}):
         headers = {**session, **foreign, "Origin": "https://wiki.example.net"}
         assert ask(office, port, "DELETE", block, headers=headers).status == 403

@@ -197,7 +197,7 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
         browser.sees("Seen by node 1", "Signed in as root at 192.168.1.77 (admin)")
         assert browser.driver.current_url == "https://192.168.1.2:8443/#home"
         assert terminal.shows(r"Signed in from 192\.168\.1\.77 \(Chrome on Linux\)") and terminal.ends() == 0
-    assert browser.driver.execute_script("return document.cookie + sessionStorage.length + localStorage.length") == "00"
+    assert browser.driver.execute_script("return document.cookie + sessionStorage.length + Object.keys(localStorage)") == "0leasehold-key"
     assert " error event=" not in office.first.log()
 
     browser.driver.switch_to.new_window("tab")
@@ -230,7 +230,7 @@ def test_a_node_that_joins_gets_the_page_too_and_a_renewal_keeps_its_address(off
     for line in lines:
         first.sh(line)
     assert "join: yes" in first.sh("cat /etc/leasehold/node.yaml")
-    office.second.write("/run/token", office.second.sh("leasehold token add desk --role admin"))
+    office.second.write("/run/token", office.second.sh("leasehold token add desk --role admin --tokens /etc/leasehold/tokens"))
     first.sh("leasehold pki renew 2 --days 3")
     office.second.sh("install -m 0644 pki/node-2.pem /etc/leasehold/node.pem")
     assert wait_for(lambda: "certificate of this node expires" in office.second.sh("leasehold status --json"))
@@ -266,7 +266,7 @@ def test_without_a_terminal_no_port_opens_unasked(office):
     one.sh("systemctl restart leasehold")
     assert wait_for(lambda: office.first.try_(by_command) == 0), one.log()
 
-    one.sh("leasehold token add late --role read >token; chgrp root /etc/leasehold/tokens")
+    one.sh("leasehold token add late --role read --tokens /etc/leasehold/tokens >token; chgrp root /etc/leasehold/tokens")
     assert json.loads(office.first.sh(by_curl))["status"] == 401
     one.sh("chgrp leasehold /etc/leasehold/tokens")
     assert json.loads(office.first.sh(by_curl))["node"] == 1

@@ -17,7 +17,7 @@ from lab import wait_for
 from members import start_again
 from openapi import routes
 from selenium.webdriver.common.keys import Keys
-from sign_in import session
+from sign_in import offer_of, session
 from stored import rows_of
 from versions import OLDER
 from witness import link_cut
@@ -34,7 +34,7 @@ def lab():
 
 
 def add(node, name, role, *words):
-    return node.ctl("token", "add", name, "--role", role, "--cluster", *words).strip()
+    return node.ctl("token", "add", name, "--role", role, *words).strip()
 
 
 def failure(node, *words):
@@ -72,6 +72,18 @@ def test_a_name_in_both_the_file_and_the_cluster_is_pointed_out(lab):
     for words in (("add", "read", "--role", "read"), ("remove", "read")):
         done = leasehold("token", *words, "--cluster", socket_path=lab.nodes[1].socket)
         assert done.returncode == 0 and "token file has another token of this name" in done.stderr
+
+
+def test_a_token_for_metrics_reads_nothing_else(lab):
+    node = lab.nodes[1]
+    token = add(node, "prometheus", "metrics")
+    assert node.sql("select role from tokens where name = 'prometheus'") == [("metrics",)]
+    assert "leasehold_up" in ask(node, "GET", "/metrics", token)[2]
+    for method, path, role in routes():
+        if role != "none" and path != "/metrics":
+            assert ask(node, method, path, token)[0] == 403, (method, path)
+    assert "only read the metrics" in offer_of(node, token=token)[2]
+    node.ctl("token", "remove", "prometheus")
 
 
 def test_a_change_of_the_file_keeps_comments_and_removes_a_name_wholly(tmp_path):
@@ -134,10 +146,10 @@ def test_bad_input_is_refused_with_the_reason(lab):
             ("add x --cluster", 2, "needs --role"),
             ("add x --role read --cluster --for 90", 2, "expected a duration"),
             ("add x --role read --cluster --for 0", 2, "expected a duration"),
-            (f"add x --role read --for 1d --tokens {node.tokens_file}", 2, "--for needs --cluster"),
+            (f"add x --role read --for 1d --tokens {node.tokens_file}", 2, "leave out --tokens or --for"),
             (f"add x --role read --cluster --tokens {node.tokens_file}", 2, "is in no file"),
             ("remove nobody --cluster", 1, "no cluster token has this name"),
-            (f"remove taken --tokens {node.tokens_file}", 1, "needs --cluster")):
+            (f"remove taken --tokens {node.tokens_file}", 1, "no token of this name in")):
         got, said = failure(node, *words.split())
         assert got == code and reason in said, (words, got, said)
     node.ctl("token", "remove", "taken", "--cluster")

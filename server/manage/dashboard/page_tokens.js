@@ -180,6 +180,6 @@ export function render({ tokens }) {
   }
   const note = h("p", { class: "quiet" },
     "Tokens in the file of a single node are not listed. Run ",
-    h("code", {}, "leasehold token list"), " there.");
+    h("code", {}, "leasehold token list"), " there, which points to them.");
   return { title: "Tokens", content: [lead, secret(), list(tokens), note, trustEntry()] };
 }

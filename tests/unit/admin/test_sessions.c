@@ -173,6 +173,63 @@ TEST(a_token_ends_no_sessions_but_its_own_and_takes_them_along)
     dir_remove(dir);
 }
 
+TEST(a_cookie_works_only_with_the_key_of_its_browser)
+{
+    struct grant grant = reader;
+    char secret[TOKEN_CODE_MAX];
+
+    assert_true(
+        sessions_begin(sessions, &grant, (struct session_ties){ .key = "k" }, start, secret));
+    assert_false(is_open(sessions_credentials(sessions, secret, NULL), start));
+    assert_false(is_open(sessions_credentials(sessions, secret, ""), start));
+    assert_true(is_open(sessions_credentials(sessions, secret, "k"), start));
+}
+
+struct provider {
+    enum role role;
+    unsigned n_asked;
+};
+
+/* Each refresh token is the number of the requests so far, and works once. */
+static enum role confirm(void *data, const struct grant *grant, char **refresh_token)
+{
+    struct provider *p = data;
+
+    assert_true(grant->is_from_provider);
+    assert_int_equal((*refresh_token)[0]++, '0' + p->n_asked++);
+    return p->role;
+}
+
+TEST(a_session_from_the_provider_counts_only_while_it_is_confirmed)
+{
+    const int64_t limit = 15 * 60 * 1000;
+    struct grant grant = { .role = ROLE_ADMIN, .is_from_provider = true };
+    struct provider p = { .role = ROLE_READ };
+    char secret[TOKEN_CODE_MAX];
+    const struct credentials brief = begin(grant);
+
+    assert_true(sessions_begin(
+        sessions, &grant, (struct session_ties){ .refresh_token = "0" }, start, secret));
+
+    const struct credentials mine = sessions_credentials(sessions, secret, NULL);
+
+    sessions_confirm(&mine, after(SESSION_CONFIRM_AFTER_MS - 1, 0), confirm, &p);
+    sessions_confirm(&brief, after(limit - 1, 0), confirm, &p);
+    assert_int_equal(p.n_asked, 0);
+    assert_true(is_open(mine, after(limit - 1, 0)) && is_open(brief, after(limit - 1, 0)));
+    assert_false(is_open(mine, after(limit, 0)) || is_open(mine, after(0, limit)));
+    assert_false(is_open(brief, after(limit, 0)));
+
+    sessions_confirm(&mine, after(4 * limit, 0), confirm, &p); /* after a pause */
+    assert_true(is_open(mine, after(5 * limit - 1, 0)) && found.role == ROLE_READ);
+    p.role = ROLE_NONE;
+    for (unsigned i = 0; i < 2; i++) {
+        sessions_confirm(&mine, after(5 * limit - 1, 0), confirm, &p);
+        assert_false(is_open(mine, after(5 * limit - 1, 0)));
+    }
+    assert_int_equal(p.n_asked, 2);
+}
+
 int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -180,6 +237,8 @@ int main(void)
         CASE(a_link_works_once_and_tells_who_came),
         CASE(either_clock_ends_links_and_sessions_for_good),
         CASE(one_signs_out_or_all),
+        CASE(a_cookie_works_only_with_the_key_of_its_browser),
+        CASE(a_session_from_the_provider_counts_only_while_it_is_confirmed),
         CASE(one_too_many_ends_the_oldest),
         CASE(a_token_ends_no_sessions_but_its_own_and_takes_them_along),
     };
