@@ -225,8 +225,9 @@ class Browser:
         return {"Leasehold-Key": self.driver.execute_script("return localStorage.getItem('leasehold-key')")}
 
     def status_of_put(self, path):
-        return self.driver.execute_script("return fetch(arguments[0], {method: 'PUT', headers: arguments[1]}).then((a) => a.status)",
-                                          path, {"Content-Type": "application/json", **self.key_header()})
+        return self.driver.execute_script(
+            "return fetch(arguments[0], {method: 'PUT', headers: arguments[1]}).then((a) => a.status)",
+            path, {"Content-Type": "application/json", **self.key_header()})
 
     def enter(self, node, role, page="home"):
         """Shows the token of a role, as a person does."""

@@ -197,7 +197,8 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
         browser.sees("Seen by node 1", "Signed in as root at 192.168.1.77 (admin)")
         assert browser.driver.current_url == "https://192.168.1.2:8443/#home"
         assert terminal.shows(r"Signed in from 192\.168\.1\.77 \(Chrome on Linux\)") and terminal.ends() == 0
-    assert browser.driver.execute_script("return document.cookie + sessionStorage.length + Object.keys(localStorage)") == "0leasehold-key"
+    kept = browser.driver.execute_script("return [document.cookie, sessionStorage.length, Object.keys(localStorage)]")
+    assert kept == ["", 0, ["leasehold-key"]]
     assert " error event=" not in office.first.log()
 
     browser.driver.switch_to.new_window("tab")

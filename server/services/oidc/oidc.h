@@ -8,9 +8,10 @@
 /*
  * A relying party of OpenID Connect: the authorization code flow with PKCE. Thread-safe.
  *
- * The provider is contacted only while somebody signs in or has a session confirmed, on the caller's thread, so the node
- * starts and serves without it. The callers are not authenticated. Only a few may wait for the
- * provider at a time, so that one that hangs leaves the API's connections to links and tokens.
+ * The provider is contacted only while somebody signs in or has a session confirmed, on the
+ * caller's thread, so the node starts and serves without it. The callers are not authenticated.
+ * Only a few may wait for the provider at a time, so that one that hangs leaves the API's
+ * connections to links and tokens.
  */
 enum {
     OIDC_WAITING_MAX = 16,

@@ -3,8 +3,9 @@
 
 #include "server/manage/admin/http/sessions.h"
 
-/* Asks the identity provider again about a person who has a session. The node does that by a refresh
- * token, and not the browser by a redirect, so that the open page and what was typed into it stay. */
+/* Asks the identity provider again about a person who has a session. The node does that by a
+ * refresh token, and not the browser by a redirect, so that the open page and what was typed into
+ * it stay. */
 
 struct oidc;
 

@@ -320,7 +320,8 @@ bool sessions_find(
     return counts;
 }
 
-/* Returns the refresh token of a session that is due, which the caller must then confirm; or NULL. */
+/* Returns the refresh token of a session that is due, which the caller must then confirm; or
+ * NULL. */
 static char *begin_confirming(
     const struct credentials *credentials, struct moment now, struct grant *ret_grant)
 {

@@ -12,12 +12,12 @@
  * link or session that was created with a token ends when the token is removed, and the session of
  * an account when that changes.
  *
- * Browsers send a cookie to every port of a host. So the dashboard also sends a random key, which it
- * keeps where only its own origin can read it. A session works only with the key, or the lack of
+ * Browsers send a cookie to every port of a host. So the dashboard also sends a random key, which
+ * it keeps where only its own origin can read it. A session works only with the key, or the lack of
  * one, with which it began.
  *
- * A session from the identity provider counts only for a while after the provider has last confirmed
- * the person. Without a refresh token, it ends then.
+ * A session from the identity provider counts only for a while after the provider has last
+ * confirmed the person. Without a refresh token, it ends then.
  */
 enum {
     SESSION_MS = 12 * 60 * 60 * 1000,
@@ -128,8 +128,9 @@ bool sessions_find(
  * replace the malloc()ed *@refresh_token. */
 typedef enum role session_confirmer(void *data, const struct grant *grant, char **refresh_token);
 
-/* If the session of @credentials is due for a confirmation, gives it the role that @confirm returns,
- * or ends it. Other callers for that session wait meanwhile, as a refresh token may work only once. */
+/* If the session of @credentials is due for a confirmation, gives it the role that @confirm
+ * returns, or ends it. Other callers for that session wait meanwhile, as a refresh token may work
+ * only once. */
 void sessions_confirm(
     const struct credentials *credentials,
     struct moment now,

@@ -42,8 +42,8 @@ static bool names_file(const struct ctl_line *line)
     return line->values[CTL_OPTION_TOKENS] != NULL;
 }
 
-/* Returns false after printing an error if there are options for both kinds of token, so that nobody
- * changes the local file in the belief of changing a node or the cluster. */
+/* Returns false after printing an error if there are options for both kinds of token, so that
+ * nobody changes the local file in the belief of changing a node or the cluster. */
 static bool check_options(const struct ctl_line *line)
 {
     const char *other = names_file(line) ? cluster_option(line) : NULL;
