@@ -3,19 +3,19 @@
 #include "base/own.h"
 #include "server/services/oidc/oidc.h"
 
-struct asker {
+struct inquiry {
     struct oidc *oidc;
     struct ip4 from;
 };
 
 static enum role ask_provider(void *data, const struct grant *grant, char **refresh_token)
 {
-    const struct asker *asker = data;
+    const struct inquiry *inquiry = data;
     struct oidc_identity identity = { .refresh_token = *refresh_token };
     CLEANUP(oidc_use_deinit) struct oidc_use use = { .oidc = NULL };
     uint8_t subject[TOKEN_HASH_SIZE];
     const bool is_same =
-        oidc_use_init(&use, asker->oidc) && oidc_refresh(&use, asker->from, &identity) &&
+        oidc_use_init(&use, inquiry->oidc) && oidc_refresh(&use, inquiry->from, &identity) &&
         token_hash(identity.person.subject, subject) && token_hash_equal(subject, grant->subject);
 
     *refresh_token = identity.refresh_token;
@@ -25,5 +25,5 @@ static enum role ask_provider(void *data, const struct grant *grant, char **refr
 void provider_session_confirm(
     const struct credentials *credentials, struct oidc *oidc, struct ip4 from)
 {
-    sessions_confirm(credentials, moment_now(), ask_provider, &(struct asker){ oidc, from });
+    sessions_confirm(credentials, moment_now(), ask_provider, &(struct inquiry){ oidc, from });
 }
