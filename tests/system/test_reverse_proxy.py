@@ -1,5 +1,6 @@
 """Dashboard and API work behind Debian's nginx and Apache: with their default headers, and with the example files."""
 import contextlib
+import json
 import pathlib
 import socket
 import textwrap
@@ -65,6 +66,7 @@ def office():
         node.sh("leasehold setup --force")
         node.write(NODE_YAML, textwrap.indent(textwrap.dedent(page.block("proxies:")), "    "), how=">>")
         node.sh(f"cd {folder}; {page.block('leasehold trust')}systemctl restart leasehold")
+        assert wait_for(lambda: json.loads(node.sh("leasehold status --json"))["majority"])
         made.token, made.pem = node.sh("leasehold token add desk --role admin").strip(), folder / "dhcp1.pem"
         assert wait_for(lambda: node.try_("leasehold settings show") == 0), node.log()
         start_proxies(made.lab, proxy.namespace, folder)
