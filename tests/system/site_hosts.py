@@ -11,13 +11,14 @@ import threading
 import time
 
 from dhcp6 import NO_BINDING, REBIND, RENEW, duid_uuid, ia_na, ia_pd, packed
-from rawclient import ACK, DISCOVER, NAK, OFFER, REQUEST, RawClient, checksum, new_mac
+from rawclient import ACK, DISCOVER, NAK, OFFER, REQUEST, RawClient, Reply, checksum, new_mac
 from rawclient6 import Cable, Client6
 
 Lease = collections.namedtuple("Lease", "address seconds t1 t2 server options")
 REFUSED = "a NAK"
 BRIEF_S = 180  # a host sleeps through a lease that is no longer than this, or time could hardly skip
 REPEAT_S = 1.0
+CHECK_S = 4.0  # for so long, a host checks the address that it has just got (RFC 5227 allows 4 to 7 s)
 
 
 def arp_request(mac, sender, target):
@@ -26,13 +27,18 @@ def arp_request(mac, sender, target):
 
 
 class Segment:
-    """The clients' side of one network. It answers ARP, pings and neighbour discovery for the hosts that are on."""
+    """The clients' side of one network. It answers ARP, pings and neighbour discovery for the hosts that are on.
+
+    It also listens for them while they check a new address. It goes by the order of the frames, which no load changes."""
 
     def __init__(self, lab, name, prefix, prefix6):
         self.lab, self.name, self.prefix, self.prefix6 = lab, name, prefix, prefix6
         self.gateway = f"{prefix}.254"
         self.cable = Cable(lab, lab.add_client(name, None, name))
         self.macs = {}  # by IPv4 address
+        self.dropping_pings = set()  # MAC addresses
+        self.checking = {}  # by IPv4 address: the MAC address that has got it, and until when it checks it
+        self.declined = []  # the address, the MAC address that has got it, and that of the frame which makes it decline
         self.gateway_mac = None  # from its last ARP message
         self.is_over = False
         self.thread = threading.Thread(target=self._listen, daemon=True)
@@ -43,14 +49,40 @@ class Segment:
         self.thread.join()
         self.cable.close()
 
+    def add_fixed(self, addresses):
+        """Hosts whose addresses are set by hand. The kernel answers for them, as a thread would be too late in a rush."""
+        lab, namespace = self.lab, self.lab.add_client(f"f{self.name}", None, self.name)
+        lab.set_ipv6(namespace, "default/disable_ipv6", 1)
+        lab.run_in(namespace, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore")  # each with its own MAC address
+        for number, address in enumerate(addresses):
+            lab.ip(namespace, "link", "add", f"fixed{number}", "link", "eth0", "address", new_mac().hex(":"), "up",
+                   "type", "macvlan")
+            lab.ip(namespace, "address", "add", f"{address}/32", "dev", f"fixed{number}")
+        lab.ip(namespace, "route", "add", f"{self.prefix}.0/24", "dev", "eth0")
+        lab.ip(namespace, "route", "add", "default", "via", self.gateway)
+
     def _listen(self):
         with self.lab.lan_socket(self.cable.namespace) as link:
             link.settimeout(0.2)
             link.send(arp_request(new_mac(), "0.0.0.0", self.gateway))
             while not self.is_over:
                 with contextlib.suppress(TimeoutError):
-                    if answer := self._answer(link.recv(2048)):
+                    frame = link.recv(2048)
+                    self._check(frame)
+                    if answer := self._answer(frame):
                         link.send(answer)
+
+    def _check(self, frame):
+        """RFC 5227, 2.1.1: a host declines if another one uses the address in ARP, or probes for it from 0.0.0.0."""
+        if frame[12:15] == b"\x08\0\x45" and frame[23] == 17 and frame[34:38] == b"\0\x43\0\x44":
+            reply = Reply(frame[42:], None, None, 0)
+            if reply.type == ACK and reply.ciaddr == "0.0.0.0":
+                self.checking[reply.yiaddr] = reply.chaddr, self.lab.now() + CHECK_S
+        elif frame[12:14] == b"\x08\x06":
+            address = socket.inet_ntoa(frame[28:32] if any(frame[28:32]) else frame[38:42])
+            mac, until = self.checking.get(address, (None, 0))
+            if self.lab.now() < until and frame[22:28] != mac:
+                self.declined.append((address, mac, frame[22:28]))
 
     def _answer(self, frame):
         if frame[12:14] + frame[28:32] == b"\x08\x06" + socket.inet_aton(self.gateway):
@@ -58,7 +90,7 @@ class Segment:
         if frame[12:14] + frame[20:22] == b"\x08\x06\0\1" and (mac := self.macs.get(socket.inet_ntoa(frame[38:42]))):
             return frame[22:28] + mac + frame[12:20] + b"\0\2" + mac + frame[38:42] + frame[22:32]
         is_ping = frame[12:15] == b"\x08\0\x45" and frame[23] == 1 and frame[34] == 8
-        if is_ping and (mac := self.macs.get(socket.inet_ntoa(frame[30:34]))):
+        if is_ping and (mac := self.macs.get(socket.inet_ntoa(frame[30:34]))) and mac not in self.dropping_pings:
             echo = frame[38:14 + int.from_bytes(frame[16:18], "big")]
             head = frame[14:26] + frame[30:34] + frame[26:30]  # the addresses change places, so its checksum stays
             is_on_link = socket.inet_ntoa(frame[26:30]).startswith(f"{self.prefix}.")
@@ -121,14 +153,19 @@ class Host:
 
 
 class Host4(Host):
-    """@extra goes into every message. @port is option 82 of its switch, which a unicast does not get."""
+    """@extra goes into every message. @port is option 82 of its switch, which a unicast does not get.
+
+    It calls itself by its own name, or by that of the host whose @namesake it is."""
     family = 4
 
-    def __init__(self, segment, name, reserved=None, client_id=None, extra=(), port=()):
+    def __init__(self, segment, name, reserved=None, client_id=None, extra=(), port=(), drops_pings=False, namesake=None):
         super().__init__(segment, name, reserved)
+        self.namesake = namesake
+        if drops_pings:
+            segment.dropping_pings.add(self.mac)
         self.client = RawClient(segment.lab, segment.cable.namespace, self.mac, client_id)
         self.client.takes_any_checksum = True
-        self.extra, self.port = [(12, name.encode()), (55, b"\1\3\6\x2a"), *extra], list(port)
+        self.extra, self.port = [(12, (namesake or self).name.encode()), (55, b"\1\3\6\x2a"), *extra], list(port)
 
     def close(self):
         self.client.close()

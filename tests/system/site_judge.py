@@ -18,7 +18,7 @@ FULL, PAIR_ALONE, LIMITED, NONE = "full service", "one of a pair serves alone", 
 HOPE_S = {"renews": 1.5, "rebinds": 4.0, "reboots": 4.0, "asks anew": 4.0}  # a node without quorum waits two seconds
 UNANSWERED = {"renews": "a renewal waits until T2", "rebinds": "a running lease runs out",
               "reboots": "a host gets no address", "asks anew": "a host gets no address"}
-SPARES = 3  # of the five that the set-up sets aside; hosts with fixed addresses may be among them
+SPARES = 3  # of the five that a server sets aside; hosts with fixed addresses may be among them
 HEADROOM_END_S = 77 * 60  # "49 to 79 minutes" after an outage begins, so this long after the last renewal with quorum
 
 # Where the product cannot keep a line. Each counts only if FAILOVER.md has the sentence.
@@ -29,7 +29,7 @@ FIRST_MINUTE = "may first get a lease of one minute"
 
 class Judge:
     def __init__(self, site):
-        self.site, self.hosts, self.fixed = site, [], {}  # hosts with fixed addresses: by address, the MAC address
+        self.site, self.hosts, self.fixed = site, [], set()  # the last are the addresses that are set by hand
         self.story, self.faults, self.counts = [], {}, collections.Counter()
         self.began, self.lock = site.now(), threading.Lock()
         self.signed_on = set()  # the servers that have had quorum since their start
@@ -38,6 +38,8 @@ class Judge:
         self.stranded = set()   # the hosts of which such a server has failed
         self.n_lent = collections.Counter()  # by pool, since quorum was lost
         self.waits_since = {}   # by host: since when it lacks its reserved address
+        self.succeeded = set()  # the hosts whose reservation has gone to another one
+        self.full_pools = set()  # these have hardly an unused address
 
     def note(self, text):
         self.story.append(f"{(self.site.now() - self.began) / 60:6.1f} min  {text}")
@@ -72,6 +74,8 @@ class Judge:
     def may_get_new(self, host, service):
         """Whether the manual promises an address to @host, which has none."""
         is_known = host.reserved and host not in self.waits_since
+        if self.pool_of(host) in self.full_pools and not is_known:
+            return False
         if service == FULL or is_known:
             return True
         return not getattr(host, "is_router", False) and (service == PAIR_ALONE or self.n_lent[self.pool_of(host)] <= SPARES)
@@ -109,6 +113,15 @@ class Judge:
         if in_phones and not is_phone or is_phone != (lease.options.get(42) == bytes(map(int, PHONE_SERVER.split(".")))):
             self.fault("a class is not kept", f"{host} got {lease}")
 
+    def check_declines(self):
+        """A frame of another host is no cause here, because check_address() finds an address that two have."""
+        macs = {host.mac for host in self.hosts}
+        for segment in self.site.segments.values():
+            while segment.declined:
+                address, mac, cause = segment.declined.pop(0)
+                if cause not in macs:
+                    self.fault("a node makes a host decline", f"{mac.hex(':')} has got {address}, and hears {cause.hex(':')}")
+
     def is_first_minute(self, host, lease, state):
         """Whether @lease is the brief one of a new DHCPv6 client. Its renewal is then judged at once."""
         return (host.family, lease.seconds, state) == (6, 60, "asks anew") and self.site.manual.says(FIRST_MINUTE)
@@ -138,13 +151,14 @@ class Judge:
 
     def refuse(self, host, state):
         self.note(f"{host} {state}, and gets a NAK")
-        is_excused = host in self.waits_since or host in self.stranded and self.site.manual.says(LENDER_FAILS)
+        is_excused = host in self.waits_since or host in self.succeeded or host in self.stranded and self.site.manual.says(LENDER_FAILS)
         if not is_excused:
             self.fault("a running lease gets a NAK", f"{host} {state}, during {self.service()}")
         self.lose(host)
 
     def lose(self, host):
         host.drop()
+        self.succeeded.discard(host)
         self.stranded.discard(host)
         self.lenders.pop(host, None)
 
@@ -182,6 +196,7 @@ class Judge:
     def all_act(self, hosts, state=None):
         with concurrent.futures.ThreadPoolExecutor(max(len(hosts), 1)) as pool:
             list(pool.map(lambda host: self.act(host, state), hosts))
+        self.check_declines()
 
     def expire(self):
         for host in self.hosts:
@@ -253,7 +268,8 @@ class Judge:
                 replies = pool.map(lambda host: asker.ask(self.site.desk, node.address, f"{host.name}.{ZONE}", seconds=2), hosts)
             return {host: reply for host, reply in zip(hosts, replies)
                     if (reply.values != [host.address] and reply.code not in passing if reply else not may_pass)}
-        hosts = [host for host in hosts if host.family == 4 and host.lease and host not in self.waits_since]
+        hosts = [host for host in hosts
+                 if host.family == 4 and host.lease and host not in self.waits_since and not host.namesake]
         for node in self.site.within_reach() if hosts and "names" in self.site.features else ():
             if not wait_for(lambda: not wrong(node), interval=1):  # a node limits the rate of queries
                 names = [node.sql(f"select * from names where name like '{host.name}%'") for host in wrong(node)]

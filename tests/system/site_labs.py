@@ -339,7 +339,9 @@ class Routers(Site):
 
 
 class Campus(Site):
-    """FAILOVER.md: three servers, or two and a witness. The relay stands beside the router, and sees no unicast renewal."""
+    """FAILOVER.md: three servers, or two and a witness. The relay stands beside the router, and sees no unicast renewal.
+
+    Its owner writes the settings by hand, and keeps no line of the set-up."""
     client_networks = ("staff",)
 
     def __init__(self, leasehold, manual, features):
@@ -358,9 +360,8 @@ class Campus(Site):
         first, *others = self.nodes.values()
         first.begin("setup", *ANSWERS)
         first.finish()
-        top = "".join(re.findall(r"^[\w-]+: .*\n", first.ctl("settings", "show"), re.M))
         servers = f"- name: lan\n  subnets: [{{subnet: {LAN}.0/24}}]\n"
-        self.apply(top + "networks:\n" + network_block("staff") + servers)
+        self.apply("networks:\n" + network_block("staff") + servers)
         for node in others:
             node.begin("join", json.loads(first.ctl("node", "invite", "--json", *["--witness"] * node.is_witness))["token"])
         for node in others:
@@ -369,12 +370,9 @@ class Campus(Site):
 
     def with_features_at_top(self, text):
         """An older manual has these keys only in the networks that exist."""
-        wanted = {"conflict-detection": ("yes", "  - subnet: 10.1.0.0/24\n", "    ")}
         if "backup" in self.features:
-            wanted["delay-threshold"] = (BACKUP, "- name: staff\n", "  ")
-        for key, (value, line, indent) in wanted.items():
-            entry = f"{key}: {value}\n"
-            text = text + entry if self.manual.has_at_top(key) else after(text, line, indent + entry)
+            entry = f"delay-threshold: {BACKUP}\n"
+            text = text + entry if self.manual.has_at_top("delay-threshold") else after(text, "- name: staff\n", "  " + entry)
         if "relay to the virtual IP" in self.features and not self.manual.has_at_top("service-address"):
             text = after(text, "- name: lan\n", f"  service-address: {VIRTUAL}\n")
         return super().with_features_at_top(text)

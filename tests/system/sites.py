@@ -2,10 +2,12 @@
 """A whole site lives through failures and repairs, and its hosts get what FAILOVER.md promises.
 
 A seed chooses the site's features and its story. Each failure lasts from minutes to hours, which the nodes skip. Meanwhile
-hosts renew, reboot, come for the first time, and are installed anew. No address has two hosts. No running lease gets a
-NAK, shrinks to nothing or runs out, except where the manual says so. A reserved host has its address, or `who` says why
-not. After each repair, SQL and the DNS names agree with the wire, and the backup is still the backup. The status and the
-messages say what the hosts get.
+hosts renew, reboot, come for the first time, and are installed anew. Many drop pings. In the end, a crowd may ask at once,
+and leave a pool nearly full for one more failure.
+
+No address has two hosts, and no node makes a host decline one. No running lease gets a NAK, shrinks to nothing or runs
+out, except where the manual says so. A reserved host has its address, or `who` says why not. After each repair, SQL and the
+DNS names agree with the wire, and the backup is still the backup. The status and the messages say what the hosts get.
 """
 import argparse
 import collections
@@ -28,23 +30,27 @@ from rawclient import new_mac  # noqa: E402
 from relayed import sub_options  # noqa: E402
 from site_hosts import Host4, Host6  # noqa: E402
 from site_judge import FULL, NONE, Judge  # noqa: E402
-from site_labs import SITES, built  # noqa: E402
+from site_labs import LEASE_S, SITES, built  # noqa: E402
 from site_owner import Owner  # noqa: E402
 
 MINUTE_S = 60
-FEATURES = ("backup", "virtual IP", "classes", "IPv6", "names", "fixed addresses", "later network")
+FEATURES = ("backup", "virtual IP", "classes", "IPv6", "names", "fixed addresses", "later network", "rush")
+AT_THE_TOP = {"backup", "virtual IP", "classes", "names"}  # the features that need a key beside `networks`
 CHOICES = {"routers": ("own gateways", "time server", "forgotten relay"),
-           "campus": ("witness", "relay to the virtual IP", "time server")}
+           "campus": ("witness", "relay to the virtual IP", "time server", "nothing but networks")}
 FAILURES = {"routers": ("kill", "power cut", "cut off", "blocked port", "both in turn", "power cut of the site",
                         "off for now"),
             "campus": ("kill", "power cut", "cut off", "one line cut", "blocked port", "two down", "long outage",
                        "two down with the relay", "power cut of the site", "off for now")}
 PARTNER_WAIT_S = 45
+LEFT_BY_RUSH = 3  # addresses
 SINGLE_FAILURES = ("kill", "power cut", "cut off", "one line cut", "blocked port")
 
 
 def features_of(kind, draw):
     chosen = {name for name in FEATURES if draw.random() < 0.75} | {name for name in CHOICES[kind] if draw.random() < 0.4}
+    if "nothing but networks" in chosen:
+        chosen -= AT_THE_TOP
     return chosen - {"relay to the virtual IP"} if "virtual IP" not in chosen else chosen
 
 
@@ -71,7 +77,7 @@ class Story:
 
         def add(name, **how):
             return self.add(Host4, network, name, reserved=next(addresses), **how)
-        host = add("pc", client_id=b"\0windows" + new_mac())
+        host = add("pc", client_id=b"\0windows" + new_mac(), drops_pings=True)
         self.reserve(host, "--hw-address", host.mac.hex(":"), "--hostname", host.name)
         host = add("laptop")
         self.reserve(host, "--hw-address", new_mac().hex(":"), "--hw-address", host.mac.hex(":"))
@@ -96,23 +102,44 @@ class Story:
         segment, features = self.site.segments[network], self.site.features
         self.networks.append(network)
         if "fixed addresses" in features:
-            fixed = {f"{segment.prefix}.{last}": new_mac() for last in range(102, 200, 5)}
-            segment.macs.update(fixed)
+            fixed = [f"{segment.prefix}.{last}" for last in range(102, 200, 5)]
+            segment.add_fixed(fixed)
             self.judge.fixed.update(fixed)
         self.add(Host4, network, "desk")
-        self.add(Host4, network, "desk", client_id=b"\1" + new_mac())
+        self.add(Host4, network, "desk", client_id=b"\1" + new_mac(), drops_pings=True)
         if "classes" in features:
             self.add(Host4, network, "phone", extra=[(60, b"phone")])
         self.add_reserved(network)
         if "IPv6" in features:
             self.add_ipv6(network)
 
+    def add_guests(self, network, n, name="guest"):
+        return [self.add(Host4, network, name, drops_pings=i % 2 == 0) for i in range(n)]
+
     def welcome(self, n_each):
         """New hosts come into each network, and ask at once."""
-        kinds = [Host4] * n_each + [Host6] * ("IPv6" in self.site.features)
-        guests = [self.add(kind, network, "guest") for network in self.networks for kind in kinds]
+        guests = [guest for network in self.networks for guest in self.add_guests(network, n_each)]
+        guests += [self.add(Host6, network, "guest") for network in self.networks if "IPv6" in self.site.features]
         self.judge.all_act(guests)
         return guests
+
+    def replace_pc(self, network):
+        """The owner gives the reservation of a PC to its successor. Both run, and the old one drops pings."""
+        judge, address = self.judge, f"{self.site.segments[network].prefix}.40"
+        old = self.add(Host4, network, "terminal", reserved=address, drops_pings=True)
+        self.reserve(old, "--hw-address", old.mac.hex(":"))
+        judge.act(old)
+        judge.live(MINUTE_S)
+        new = self.add(Host4, network, "terminal", reserved=address)
+        judge.note(f"{new} gets the reservation of {old}")
+        self.site.nodes[1].ctl("reservation", "set", address, "--hw-address", new.mac.hex(":"), "--edit-settings")
+        old.reserved = None
+        judge.succeeded.add(old)
+        self.site.settle(events=False)
+        judge.act(new)
+        judge.act(old, "renews")
+        judge.live(5 * MINUTE_S)
+        judge.check_reserved()
 
     def send_guests_home(self):
         """They keep their leases, which nobody else may get."""
@@ -158,6 +185,10 @@ class Story:
             judge.check_names([host for host in judge.hosts if judge.has_stored_lease(host)])
 
     def fail_one(self, kind):
+        self.hit_one(kind)
+        self.lasts(10, 100, 150)
+
+    def hit_one(self, kind):
         site, node = self.site, self.draw.choice(self.site.servers() + self.site.servers()[:1] + list(self.site.nodes.values()))
         others, name = [other for other in site.nodes.values() if other is not node], f"node {node.number}"
         if kind == "kill":
@@ -169,7 +200,6 @@ class Story:
         else:
             for other in others if kind == "cut off" else [self.draw.choice(others)]:
                 self.does(f"{name} is cut from node {other.number}", site.cut, node, other, True)
-        self.lasts(10, 100, 150)
 
     def fail_two(self, kind):
         site, last = self.site, self.draw.choice(self.site.servers())
@@ -292,12 +322,34 @@ class Story:
         self.site.wait_until_serving()  # after a skip, that takes longer than coming to rest
         self.site.settle()
         newcomers = [guest for guest in self.welcome(2) if guest.family == 4]
+        judge.all_act([self.add(Host4, guest.segment.name, "guest", namesake=guest) for guest in newcomers[::2]])
         self.site.settle(events=False)
         judge.check_roles(newcomers)
         judge.check_reserved()
         judge.check_sql()
         judge.check_names([host for host in judge.leased() if host.is_on])
         self.send_guests_home()
+
+    def rush(self, network):
+        """A crowd asks at once, and takes all but a few addresses. Its leases then have to last through a failure."""
+        site, judge = self.site, self.judge
+        judge.note("==== a rush")
+        self.owner.is_whole = False  # a full pool is news
+        judge.live(LEASE_S + 5 * MINUTE_S)  # until the guests' leases have ended, and no address waits for a node
+        pool = {f"{site.segments[network].prefix}.{last}" for last in range(100, 200)}
+        unused = pool - judge.fixed - {host.address for host in judge.hosts}
+        crowd = self.add_guests(network, len(unused) - LEFT_BY_RUSH, "student")
+        judge.all_act(crowd)
+        judge.counts["hosts in a rush"] += len(crowd)
+        judge.full_pools.add(judge.pool_of(crowd[0]))
+        site.settle()
+        self.hit_one(self.draw.choice(SINGLE_FAILURES))
+        judge.all_act(self.add_guests(network, 2 * LEFT_BY_RUSH))
+        self.send_guests_home()
+        judge.live(45 * MINUTE_S)
+        self.does("all is repaired", self.mend_all)
+        judge.expire()
+        judge.check_sql()
 
     def tell(self, failures):
         site, judge = self.site, self.judge
@@ -306,6 +358,7 @@ class Story:
         for network in site.client_networks:
             self.populate(network)
         judge.live(self.draw.choice((1, 20, 45)) * MINUTE_S)
+        self.replace_pc(self.draw.choice(self.networks))
         later = self.draw.randrange(len(failures)) if "later network" in site.features else None
         for number, kind in enumerate(failures):
             if number == later:
@@ -317,6 +370,9 @@ class Story:
             judge.counts[kind] += 1
             self.repair()
             judge.live(self.draw.choice((0, 20, 65)) * MINUTE_S)
+        if "rush" in site.features:
+            self.rush("staff")
+        judge.check_declines()
         no_crash(site)
 
 

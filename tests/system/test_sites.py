@@ -21,10 +21,16 @@ REBIND_S = 160  # networkd repeats a renewal only after half of the time until t
     ("campus", ["relay to the virtual IP"], ["long outage"]),
 ])
 def test_a_site_lives_through_a_failure(site, choices, failures):
-    result = run(LEASEHOLD, site, SEED, failures, [*FEATURES, *choices])
+    result = run(LEASEHOLD, site, SEED, failures, {*FEATURES, *choices} - {"rush"})
     assert not result.faults, "\n".join(result.story[-60:])
     assert result.counts["renews, owed an answer"] > 0
     assert result.counts["messages on the phone"] >= 2
+
+
+def test_a_campus_with_nothing_but_networks_serves_a_rush():
+    result = run(LEASEHOLD, "campus", SEED, [], ["fixed addresses", "rush"])
+    assert not result.faults, "\n".join(result.story[-60:])
+    assert result.counts["hosts in a rush"] > 64
 
 
 class Watch:
