@@ -13,6 +13,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "base/check.h"
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/log.h"
@@ -286,6 +287,7 @@ static bool is_answer_to(const struct awaited *a, const struct answer *answer)
 {
     const struct running_probe *q = a->of;
 
+    require(q->probe != NULL); /* a probe that has ended awaits nothing */
     if (!ip_equal(a->address, answer->address)) {
         return false;
     }
