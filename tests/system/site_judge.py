@@ -151,7 +151,8 @@ class Judge:
 
     def refuse(self, host, state):
         self.note(f"{host} {state}, and gets a NAK")
-        is_excused = host in self.waits_since or host in self.succeeded or host in self.stranded and self.site.manual.says(LENDER_FAILS)
+        is_excused = host in self.waits_since or host in self.succeeded or \
+            host in self.stranded and self.site.manual.says(LENDER_FAILS)
         if not is_excused:
             self.fault("a running lease gets a NAK", f"{host} {state}, during {self.service()}")
         self.lose(host)
