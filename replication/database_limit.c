@@ -142,7 +142,8 @@ static bool serves_all_clients(const struct database_facts *f, int64_t bytes)
             *(is_voter_with_room(f, i, bytes) ? &server : &pausing) = &f->status->members[i];
         }
     }
-    return has_server(f, bytes) && (pausing == NULL || stands_in(server, pausing));
+    return server != NULL && has_server(f, bytes) &&
+           (pausing == NULL || stands_in(server, pausing));
 }
 
 /* Returns the highest limit of a member at which @is_met; none if no deletion would help. */
@@ -219,7 +220,7 @@ struct database_excess database_limit_update(
     const struct limit of_disk = smallest_disk(f);
     const struct limit least = lower(of_disk, needed_limit(w, f));
 
-    if (least.bytes >= used) {
+    if (least.of == NULL || least.bytes >= used) {
         return (struct database_excess){ .node = 0 };
     }
 

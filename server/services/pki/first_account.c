@@ -51,8 +51,8 @@ bool first_account_read(const char *data_dir, struct first_account *ret_account)
 
     int n = fscanf(file, "%40s %127s", ret_account->name, ret_account->hash);
 
-    ret_account->has_key =
-        fgetc(file) == '\n' && fread(&ret_account->key, sizeof ret_account->key, 1, file) == 1;
+    ret_account->has_key = n == 2 && fgetc(file) == '\n' &&
+                           fread(&ret_account->key, sizeof ret_account->key, 1, file) == 1;
     (void)fclose(file);
     return n == 2 && password_check_name(ret_account->name) == NULL;
 }
