@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/own.h"
 #include "base/utf8.h"
@@ -35,6 +36,9 @@ _Static_assert(ARRAY_LENGTH(charsets) <= CHARSET_CANDIDATES_MAX, "each can be a 
 /* In these encodings, no byte below it is a part of a letter. */
 enum { WORD_BYTE_MIN = 0x40 };
 
+/* A sample of this length gets no more words, so that its last is usually shown whole. */
+enum { ENOUGH_BYTES = 32 };
+
 static void add_word(struct charset_sample *sample, struct bytes word)
 {
     bool has_news = false;
@@ -58,7 +62,7 @@ void charset_sample_add(struct charset_sample *sample, struct bytes text)
 {
     size_t from = 0;
 
-    for (size_t i = 0; i <= text.n && sample->n < CHARSET_SAMPLE_LETTERS; i++) {
+    for (size_t i = 0; i <= text.n && sample->n < ENOUGH_BYTES; i++) {
         if (i == text.n || text.at[i] < WORD_BYTE_MIN) {
             add_word(sample, bytes_slice(text, from, i - from));
             from = i + 1;
@@ -86,13 +90,16 @@ static bool write_sample(const struct charset_sample *sample, struct charset_can
 }
 
 unsigned charset_choice_list(
-    const struct charset_sample *sample, struct charset_candidate ret_list[CHARSET_CANDIDATES_MAX])
+    const struct charset_sample *sample,
+    const char *failed,
+    struct charset_candidate ret_list[CHARSET_CANDIDATES_MAX])
 {
     unsigned n = 0;
 
     for (unsigned i = 0; sample->n > 0 && i < ARRAY_LENGTH(charsets); i++) {
         ret_list[n] = (struct charset_candidate){ charsets[i].name, charsets[i].label, "" };
-        n += write_sample(sample, &ret_list[n]);
+        n += (failed == NULL || strcasecmp(charsets[i].name, failed) != 0) &&
+             write_sample(sample, &ret_list[n]);
     }
     return n;
 }

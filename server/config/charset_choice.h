@@ -7,7 +7,7 @@
  * The encodings that a text may have if it is not UTF-8. Its bytes cannot prove one, so a person
  * sees the same sample in each, and chooses.
  */
-enum { CHARSET_CANDIDATES_MAX = 16, CHARSET_SAMPLE_LETTERS = 40, CHARSET_SAMPLE_MAX = 512 };
+enum { CHARSET_CANDIDATES_MAX = 16, CHARSET_SAMPLE_LETTERS = 48, CHARSET_SAMPLE_MAX = 512 };
 
 /* Words that show an encoding. Start it with zeros. */
 struct charset_sample {
@@ -25,8 +25,11 @@ struct charset_candidate {
  * long enough. */
 void charset_sample_add(struct charset_sample *sample, struct bytes text);
 
-/* Lists the encodings in which @sample is valid, and returns their number. */
+/* Lists the encodings in which @sample is valid, except for the one that has @failed, which may be
+ * NULL. Returns their number. */
 unsigned charset_choice_list(
-    const struct charset_sample *sample, struct charset_candidate ret_list[CHARSET_CANDIDATES_MAX]);
+    const struct charset_sample *sample,
+    const char *failed,
+    struct charset_candidate ret_list[CHARSET_CANDIDATES_MAX]);
 
 #endif

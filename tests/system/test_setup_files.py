@@ -207,7 +207,8 @@ def test_the_set_up_asks_which_column_is_meant(office):
     host.write("a.rsc", ROUTERS["a.rsc"])
     host.write("hosts.csv", table)
     assert "--columns 'address:LAN'" in host.sh("! leasehold setup a.rsc hosts.csv 2>&1")
-    host.sh("leasehold setup a.rsc hosts.csv --columns address:LAN,comment:1")
+    host.write("clear.csv", "ip,mac\n192.168.1.42,02:00:00:00:00:42\n")
+    host.sh("leasehold setup a.rsc clear.csv hosts.csv --columns address:LAN,comment:1")
     assert re.search("192.168.1.41 .*Принтер", host.sh("leasehold reservation list"))
 
 

@@ -13,7 +13,7 @@ static const char *shown_as(const char *charset, const char *text)
     struct charset_sample sample = { .n = 0 };
 
     charset_sample_add(&sample, bytes_of_text(text));
-    for (unsigned i = charset_choice_list(&sample, list); i > 0; i--) {
+    for (unsigned i = charset_choice_list(&sample, "KOI8-R", list); i > 0; i--) {
         if (strcmp(list[i - 1].name, charset) == 0) {
             return list[i - 1].sample;
         }
@@ -55,6 +55,7 @@ TEST(utf_8_and_an_encoding_that_cannot_be_are_not_offered)
     assert_null(shown_as("windows-1252", "Größe"));
     assert_null(shown_as("windows-1252", "\x81"));
     assert_non_null(shown_as("cp866", "\x81"));
+    assert_null(shown_as("koi8-r", "\x81")); /* it has failed on another text */
 }
 
 TEST(a_long_word_is_cut_between_its_letters)

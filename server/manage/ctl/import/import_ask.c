@@ -57,7 +57,7 @@ int import_ask_charset(
     const char **charset)
 {
     struct charset_candidate list[CHARSET_CANDIDATES_MAX];
-    const unsigned n = charset_choice_list(sample, list);
+    const unsigned n = charset_choice_list(sample, *charset, list);
     char answer[CTL_ANSWER_MAX];
 
     say(line,

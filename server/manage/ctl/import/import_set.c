@@ -89,11 +89,24 @@ static void decode_table(struct import_set *set, struct import_file *file, const
     file->table = bytes_of(recoded, n);
 }
 
+/* Returns true if --columns is for @file: it is the only table, or it has a question. */
+static bool takes_columns(const struct import_set *set, const struct import_file *file)
+{
+    struct reservation_csv csv;
+    unsigned n_tables = 0;
+
+    for (unsigned i = 0; i < set->n; i++) {
+        n_tables += set->at[i].is_table;
+    }
+    json_decref(reservation_csv_begin(&csv, file->table, NULL, NULL));
+    return n_tables == 1 || csv.asked != NULL;
+}
+
 /* Gives a table the --columns of @line, and the answers to what remains. */
 static int choose_columns(
     const struct ctl_line *line, struct import_set *set, struct import_file *file)
 {
-    const char *given = line->values[CTL_OPTION_COLUMNS];
+    const char *given = takes_columns(set, file) ? line->values[CTL_OPTION_COLUMNS] : NULL;
     char *columns = arena_alloc(&set->arena, IMPORT_COLUMNS_MAX);
 
     if (columns == NULL) {
