@@ -236,19 +236,19 @@ int import_options_of(
 static int make_plan(
     const struct ctl_line *line,
     const struct import_format *format,
-    struct import_extra_file file,
+    struct bytes text,
     struct import_options options,
     struct plan **ret_plan)
 {
     const bool has_comments = import_format_by_name(format->name) == format;
 
-    while (import_plan(format, file.text, &options, ret_plan) == 0) {
+    while (import_plan(format, text, &options, ret_plan) == 0) {
         if (!has_comments || !(*ret_plan)->lacks_charset) {
             return CTL_DONE;
         }
 
         const int exit =
-            import_ask_charset(line, file.name, &(*ret_plan)->sample, &options.charset);
+            import_ask_charset(line, options.name, &(*ret_plan)->sample, &options.charset);
 
         if (exit != CTL_DONE) {
             return exit;
@@ -258,15 +258,15 @@ static int make_plan(
     return ctl_fail(CTL_REFUSED, "out of memory");
 }
 
-/* The same for the file at @path. */
+/* The same for the file at options.name. */
 static int read_plan(
     const struct ctl_line *line,
     const struct import_format *format,
-    const char *path,
     size_t max,
     struct import_options options,
     struct plan **ret_plan)
 {
+    const char *path = options.name;
     const bool is_kea = format == lease_format_by_name("kea") && strcmp(path, "-") != 0;
     struct bytes *older = &options.extra_files[0].text;
     uint8_t *beside = NULL;
@@ -278,9 +278,7 @@ static int read_plan(
                         : CTL_DONE;
 
     if (exit == CTL_DONE) {
-        const struct import_extra_file file = { bytes_of(text, n), path };
-
-        exit = make_plan(line, format, file, options, ret_plan);
+        exit = make_plan(line, format, bytes_of(text, n), options, ret_plan);
     }
     if (exit == CTL_DONE && is_kea && older->n == 0) {
         import_note_no_older_leases(*ret_plan, path);
@@ -302,7 +300,8 @@ int import_file_read(
     int exit = import_options_of(line, map_used, &options);
 
     options.is_for_hosts = true;
-    exit = exit == CTL_DONE ? read_plan(line, format, path, max, options, ret_plan) : exit;
+    options.name = path;
+    exit = exit == CTL_DONE ? read_plan(line, format, max, options, ret_plan) : exit;
     if (exit != CTL_DONE) {
         return exit;
     }
