@@ -343,6 +343,7 @@ function askForColumns(upload, table) {
     verb: "Review",
     act: () => read({ ...upload, columns: anew.checked ? "" : choices() }, fields[0]),
   });
+  fields[0].querySelector("select").focus();
 }
 
 /**
