@@ -28,6 +28,7 @@ static const char *const id_names[ID_KIND_COUNT] = {
 
 struct search {
     const struct admin_sources *sources;
+    const struct network_map *map;
     struct call *call;
     struct instant now;
     struct found *refused; /* sorted by MAC address */
@@ -120,7 +121,8 @@ static bool find_client4(const struct search *s, const struct network *network, 
 {
     const struct store *store = s->sources->store;
     const struct bytes mac = m->wanted.ids[ID_KIND_HARDWARE];
-    const struct lease_client client = { .hw_type = m->wanted.hw_type, .hw_address = mac };
+    const struct lease_client client =
+        lease_client_of(bytes_of(NULL, 0), m->wanted.hw_type, mac, store_level(store));
     uint8_t key[1 + HW_ADDRESS_MAX];
     const struct found like = { .finding.hardware = client_key_of_mac(client.hw_type, mac, key) };
     const struct network *there = NULL;
@@ -129,7 +131,7 @@ static bool find_client4(const struct search *s, const struct network *network, 
 
     if (limit_last_of_mac(store_leases(store), &client, &l) &&
         lease_period_is_running(&l.period, s->now) &&
-        network_map_subnet_of(store_map(store), l.address, &there) != NULL && there == network) {
+        network_map_subnet_of(s->map, l.address, &there) != NULL && there == network) {
         m->client_key = l.client_key;
         m->sent =
             client_identity_of(l.client_key, l.hw_type, mac, l.agent_info, store_level(store));
@@ -161,7 +163,7 @@ static void check4(const struct search *s, const struct placed_reservation *p, u
                       .reserved = ip_prefix_of_host4(p->value->address) };
 
     if (has_mac_and_more(&m.wanted) && find_client4(s, p->network, &m) &&
-        network_map_reservation_of_client(p->map, p->subnet, &m.sent) == NULL) {
+        network_map_reservation_of_client(s->map, p->subnet, &m.sent) == NULL) {
         add(s, p, &m);
     }
 }
@@ -176,8 +178,8 @@ static void check6(const struct search *s, const struct placed_reservation *p, u
 
     if (has_mac_and_more(&m.wanted) && reservation6_list(p->network, p->value, reserved) > 0 &&
         lease6_table_last_of_mac(store6_leases(s->sources->store), &client, reserved[0], &l) &&
-        lease_period_is_running(&l.period, s->now) && lease6_network(p->map, &l) == p->network &&
-        rules6_reservation_of(p->map, p->network, &l.client) == NULL) {
+        lease_period_is_running(&l.period, s->now) && lease6_network(s->map, &l) == p->network &&
+        rules6_reservation_of(s->map, p->network, &l.client) == NULL) {
         m.sent = client6_identity(&l.client);
         m.client_key = l.client.duid;
         m.reserved = ip_prefix_of6(reserved[0]);
@@ -203,12 +205,14 @@ static bool visit(void *data, const struct placed_reservation *p)
 
 static bool read_all(struct call *call, const struct admin_sources *sources)
 {
-    struct search s = { sources, call, replica_cluster_time(sources->replica), NULL, 0 };
+    struct search s = { sources, store_map(sources->store),
+                        call,    replica_cluster_time(sources->replica),
+                        NULL,    0 };
     struct reservation_cursor cursor = { 0 };
 
     call->json = waits_list(sources, &call->arena);
     list_refused(&s);
-    reservations_walk(store_map(sources->store), &cursor, visit, &s);
+    reservations_walk(s.map, &cursor, visit, &s);
     return false;
 }
 
