@@ -950,6 +950,7 @@ add address=2001:db8:8000:400::/56 disabled=yes duid=0x00030001020000000004 iaid
 21 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 27 changed: a binding whose duid has six octets and no type: they are taken for the MAC address of its client
 28 left out: a binding whose duid "0x2b7e1a44020000000003" is no whole DUID: its client gets another prefix or address; write a reservation with the DUID that it sends
+29 left out: a static binding that is disabled
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
 27 left out: rate-limit=10M/10M of a binding: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 26 changed: a host: line 24 is for the same client in the same network; the two become one reservation
@@ -1077,6 +1078,8 @@ add address=2001:db8:1::/64 duid=0x00030001020000000001 iaid=1 server=old
 10 left out: /ipv6 dhcp-server set: only "add" is imported; write what it changes into the settings
 8 changed: the IPv6 pool provider is taken for a /56: if /ipv6 pool print shows another length, add it to the DHCPv6 client in the file, as in prefix-hint=::/48, and import again
 8 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
+9 left out: a server that is disabled
+12 left out: a static binding whose server does not run
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
 2 left out: the value of the prefix provider, a /56: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (IPV6.md)
 --- made
@@ -1183,6 +1186,7 @@ add disabled=yes interface=unused name=unused prefix-pool=isp
 8 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 2 changed: from-pool=isp: the router takes prefixes of this pool for itself, so clients get only its upper half, isp:8::/61; check with /ipv6 pool used print that the router has none there
 9 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
+10 left out: a server that is disabled
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
 8 changed: the network home shared its pool of prefixes with others: it has isp:8::/62 here, and leases outside that cannot be imported
 9 changed: the network lab shared its pool of prefixes with others: it has isp:c::/62 here, and leases outside that cannot be imported
