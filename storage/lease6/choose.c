@@ -24,6 +24,7 @@ struct search {
     enum old_claim worst_claim; /* that the row of a choice may have */
     unsigned n_claimed;         /* candidates that were skipped for a worse one */
     uint8_t moves_from; /* the length of a choice that only a class's pool may replace; or 0 */
+    bool is_clone;      /* only hosts with other MAC addresses have leases of the IA */
 };
 
 /* An address pool or a delegation pool, seen as consecutive slots of one prefix length. */
@@ -176,6 +177,17 @@ static bool take_reserved(struct search *s)
     return false;
 }
 
+/* A message that shows no MAC address matches the leases of all clones. Returns true if the one
+ * that it names shows that @l is another's. */
+static bool is_of_other_clone(const struct search *s, const struct lease6 *l)
+{
+    struct lease6 named;
+
+    return s->g->level >= LEVEL_OF_CLONES6 && s->r->ia.client->hw_source < HW_SOURCE_RELAY &&
+           s->r->wanted.length > 0 && lease6_table_find(s->g->leases, s->r->wanted, &named) &&
+           lease6_is_of_other_mac(&named, &l->client, l->iaid);
+}
+
 /* Takes the IA's newest bound lease (@is_bound) or ended lease with @length; 0 means any length. */
 static bool take_own(struct search *s, bool is_bound, unsigned length)
 {
@@ -187,6 +199,7 @@ static bool take_own(struct search *s, bool is_bound, unsigned length)
     while (rules6_next_of_ia(s->g, &s->r->ia, &cursor, &l)) {
         if ((is_bound ? l.state == LEASE_BOUND : lease_period_has_ended(&l.period)) &&
             (length == 0 || l.prefix.length == length) && instant_before(newest, l.started_at) &&
+            !is_of_other_clone(s, &l) &&
             take(s, l.prefix, is_bound ? CHOICE6_CURRENT : CHOICE6_REMEMBERED)) {
             newest = l.started_at;
             is_taken = true;
@@ -203,6 +216,16 @@ static bool take_wanted(struct search *s)
            take(s, wanted, CHOICE6_WANTED);
 }
 
+/* Takes over the lease that the IA has with another MAC address. If its holder is still there, the
+ * hosts are clones, which must not compete for the same candidates. */
+static bool take_of_other_mac(struct search *s)
+{
+    struct lease6 l;
+
+    s->is_clone = rules6_last_of_other_mac(s->g, &s->r->ia, &l);
+    return s->is_clone && take(s, l.prefix, CHOICE6_REMEMBERED);
+}
+
 /* Returns the client's candidate number @i in @p: the function F of RFC 7943 3, modulo the size. */
 static struct prefix6 candidate(const struct search *s, const struct pool_view *p, unsigned i)
 {
@@ -216,7 +239,7 @@ static struct prefix6 candidate(const struct search *s, const struct pool_view *
     writer_bytes(&w, ip6_bytes(&p->home.address));
     writer_u8(&w, (uint8_t)ia->client->duid.n);
     writer_bytes(&w, ia->client->duid);
-    if (ia->network->ipv6.ignores_duid) {
+    if (ia->network->ipv6.ignores_duid || s->is_clone) {
         writer_bytes(&w, ia->client->hw_address);
     }
     writer_u32(&w, ia->iaid);
@@ -461,8 +484,8 @@ enum outcome lease6_choose(
     if (network6_is_client_blocked(g->map, client->duid, client->hw_address)) {
         s.refusal.outcome = OUTCOME_BLOCKED;
     } else if (
-        take_reserved(&s) || take_own(&s, true, 0) || take_wanted(&s) || take_of_pools(&s) ||
-        take_registered(&s) || take_at_limit(&s)) {
+        take_reserved(&s) || take_own(&s, true, 0) || take_wanted(&s) || take_of_other_mac(&s) ||
+        take_of_pools(&s) || take_registered(&s) || take_at_limit(&s)) {
         move_to_class(&s);
         return OUTCOME_DONE;
     } else if (!is_limited(&s)) {

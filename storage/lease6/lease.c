@@ -44,6 +44,11 @@ bool client6_has_other_mac(const struct client6 *a, const struct client6 *b)
     return are_seen(a, b) && !names_same_mac(a, b);
 }
 
+bool lease6_is_of_other_mac(const struct lease6 *l, const struct client6 *c, uint32_t iaid)
+{
+    return lease6_is_of(l, c, iaid, false) && client6_has_other_mac(&l->client, c);
+}
+
 bool client6_shares_mac(const struct client6 *a, const struct client6 *b)
 {
     return a->hw_address.n > 0 && names_same_mac(a, b);

@@ -78,6 +78,9 @@ static inline struct bytes client6_interface(const struct client6 *c)
 bool client6_has_same_mac(const struct client6 *a, const struct client6 *b);
 bool client6_has_other_mac(const struct client6 *a, const struct client6 *b);
 
+/* Returns true if @l has the DUID of @c and @iaid, but another MAC address. */
+bool lease6_is_of_other_mac(const struct lease6 *l, const struct client6 *c, uint32_t iaid);
+
 /*
  * True when `leases-per-hw-address`, or `leases-per-circuit`, counts the leases of @a against @b.
  * @by_switch is circuit_is_by_switch() of the network (storage/lease/circuit.h).

@@ -47,6 +47,25 @@ bool rules6_is_remembered(const struct network_map *map, struct prefix6 p)
     return pool != NULL && ip6_range_size(pool->range) <= REMEMBERED_POOL_MAX;
 }
 
+bool rules6_is_of(
+    const struct lease6 *l,
+    const struct client6 *c,
+    uint32_t iaid,
+    const struct network *n,
+    unsigned level)
+{
+    return lease6_is_of(l, c, iaid, n->ipv6.ignores_duid) &&
+           (level < LEVEL_OF_CLONES6 || !client6_has_other_mac(&l->client, c));
+}
+
+/* Returns true if the IA may succeed that of @l, as after a change of its MAC address. */
+static bool may_be_same_host(
+    const struct lease6_context *g, const struct ia_scope *ia, const struct lease6 *l)
+{
+    return g->level >= LEVEL_OF_CLONES6 && !ia->network->ipv6.ignores_duid &&
+           lease6_is_of_other_mac(l, ia->client, ia->iaid);
+}
+
 static bool is_in_scope(
     const struct lease6_context *g, const struct ia_scope *ia, const struct lease6 *l)
 {
@@ -63,12 +82,35 @@ bool rules6_next_of_ia(
     struct lease6 *ret_lease)
 {
     while (lease6_table_next_of_duid(g->leases, ia->client->duid, cursor, ret_lease)) {
-        if (lease6_is_of(ret_lease, ia->client, ia->iaid, ia->network->ipv6.ignores_duid) &&
+        if (rules6_is_of(ret_lease, ia->client, ia->iaid, ia->network, g->level) &&
             is_in_scope(g, ia, ret_lease)) {
             return true;
         }
     }
     return false;
+}
+
+bool rules6_last_of_other_mac(
+    const struct lease6_context *g, const struct ia_scope *ia, struct lease6 *ret_lease)
+{
+    bool is_found = false;
+    uint64_t cursor = 0;
+    struct lease6 l;
+
+    while (lease6_table_next_of_duid(g->leases, ia->client->duid, &cursor, &l)) {
+        if (!is_in_scope(g, ia, &l)) {
+            continue;
+        }
+        if (rules6_is_of(&l, ia->client, ia->iaid, ia->network, g->level)) {
+            return false;
+        }
+        if (may_be_same_host(g, ia, &l) &&
+            (!is_found || instant_before(ret_lease->renewed_at, l.renewed_at))) {
+            *ret_lease = l;
+            is_found = true;
+        }
+    }
+    return is_found;
 }
 
 /* The request of an IA for one address or prefix. */
@@ -109,9 +151,8 @@ static bool fill_verdict(struct claim *c, struct verdict6 *v)
         c->reservation != NULL &&
         c->reservation == rules6_reservation_of(g->map, location.network, c->ia.client) &&
         (is_address || reservation_has_prefix(c->reservation, c->prefix));
-    v->is_own =
-        v->has_old && v->old.state == LEASE_BOUND &&
-        lease6_is_of(&v->old, c->ia.client, c->ia.iaid, location.network->ipv6.ignores_duid);
+    v->is_own = v->has_old && v->old.state == LEASE_BOUND &&
+                rules6_is_of(&v->old, c->ia.client, c->ia.iaid, location.network, g->level);
     return true;
 }
 
@@ -127,7 +168,7 @@ static bool is_held_for(const struct claim *c, const struct verdict6 *v, bool as
     }
     return v->has_old &&
            (lease_period_is_idle(&v->old.period) || (returns && v->old.state == LEASE_REVOKED)) &&
-           lease6_is_of(&v->old, c->ia.client, c->ia.iaid, c->ia.network->ipv6.ignores_duid);
+           rules6_is_of(&v->old, c->ia.client, c->ia.iaid, c->ia.network, c->g->level);
 }
 
 static enum outcome check_settings(const struct claim *c, const struct verdict6 *v)
@@ -198,7 +239,6 @@ static enum outcome check_rows(const struct claim *c, struct verdict6 *v)
 static enum limit6 limit_of_duid(const struct claim *c)
 {
     const struct client6 *client = c->ia.client;
-    const bool by_hardware = c->ia.network->ipv6.ignores_duid;
     unsigned n_all = 0, n_own = 0;
     uint64_t cursor = 0;
     struct lease6 l;
@@ -207,7 +247,7 @@ static enum limit6 limit_of_duid(const struct claim *c)
         if (lease6_kind_of(l.prefix) == lease6_kind_of(c->prefix) &&
             lease6_is_held(&l, c->g->now)) {
             n_all++;
-            n_own += lease6_is_of(&l, client, l.iaid, by_hardware) &&
+            n_own += rules6_is_of(&l, client, l.iaid, c->ia.network, c->g->level) &&
                      network6_former_value(c->g->map, l.prefix) == NULL &&
                      !rules6_is_obsolete(c->g->map, l.prefix);
         }
@@ -318,6 +358,9 @@ static bool may_hand_over(const struct claim *c, const struct verdict6 *v)
     if (!is_bound_to_other(c, v)) {
         return false;
     }
+    if ((v->is_reserved || !v->has_other) && may_be_same_host(c->g, &c->ia, &v->old)) {
+        return true;
+    }
     if (v->is_reserved) {
         return is_reserved_for_both_by_mac(c, v) || hold_is_replaced(&v->old.period, c->g->now) ||
                rules6_reservation_of(c->g->map, c->ia.network, holder) == c->reservation;
@@ -412,7 +455,7 @@ static enum outcome check_ending(const struct claim *c, struct verdict6 *v)
     const struct client6 *client = c->ia.client;
 
     v->is_own = n != NULL && v->has_old && is_bound(&v->old, c->g->now) &&
-                lease6_is_of(&v->old, client, c->ia.iaid, n->ipv6.ignores_duid);
+                rules6_is_of(&v->old, client, c->ia.iaid, n, c->g->level);
     if (!v->is_own || v->location.has_ended) {
         return OUTCOME_UNAVAILABLE;
     }

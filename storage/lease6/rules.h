@@ -13,7 +13,7 @@
 enum {
     /* per DUID and kind, over all IAs; also the limit of its remembered rows */
     LEASES6_OF_CLIENT_MAX = 64,
-    LEASES6_OF_DUID_MAX = 4096, /* the same for all hosts that share a DUID (`match-duid: no`) */
+    LEASES6_OF_DUID_MAX = 4096, /* the same for all hosts that share a DUID */
 };
 
 /* The state that a lease is checked against. */
@@ -124,5 +124,19 @@ bool rules6_is_obsolete(const struct network_map *map, struct prefix6 p);
 /* Returns true if the row of @p is kept after its lease ends. The row of an address in a large pool
  * is deleted, because the hash gives the client the same address again. */
 bool rules6_is_remembered(const struct network_map *map, struct prefix6 p);
+
+/* Returns true if @l is, or was, a lease of the IA @iaid of @c in @n. Of the hosts that share the
+ * DUID and IAID, it belongs to none that is known to have another MAC address. */
+bool rules6_is_of(
+    const struct lease6 *l,
+    const struct client6 *c,
+    uint32_t iaid,
+    const struct network *n,
+    unsigned level);
+
+/* Finds the lease that the IA has renewed last with another MAC address: that of a clone, or of its
+ * host's former interface. Returns false if there is none, or if the IA has a row of its own. */
+bool rules6_last_of_other_mac(
+    const struct lease6_context *g, const struct ia_scope *ia, struct lease6 *ret_lease);
 
 #endif

@@ -56,7 +56,7 @@ bool displaced_is6(
             !lease6_is_held(&row, g->now)) {
             continue;
         }
-        if (lease6_is_of(&row, client, row.iaid, network->ipv6.ignores_duid) ||
+        if (rules6_is_of(&row, client, row.iaid, network, g->level) ||
             are_both_listed(r, row.client.hw_address, client->hw_address)) {
             return false;
         }

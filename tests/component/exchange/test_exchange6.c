@@ -439,7 +439,8 @@ TEST(rule_143_only_the_mac_of_a_lease_declines_and_only_its_addresses)
 
     assert_int_equal(site6_exchange(&node, MSG6(DECLINE, 1, .mac = 2, .na = h.address)), 1);
     assert_int_equal(site6_exchange(&node, MSG6(RELEASE, 1, .mac = 2, .na = h.address)), 1);
-    assert_true(!site6_last_reply(&node).has_na && site6_is_bound(&node, h.address));
+    assert_true(
+        site6_last_reply(&node).status == STATUS6_SUCCESS && site6_is_bound(&node, h.address));
     assert_int_equal(site6_exchange(&node, MSG6(DECLINE, 1, .na = h.address, .pd = h.prefix)), 1);
     assert_true(!site6_is_bound(&node, h.address) && site6_is_bound(&node, h.prefix));
     assert_string_not_equal(site6_obtain(&node, 1).address, h.address);

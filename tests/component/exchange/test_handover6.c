@@ -89,6 +89,59 @@ static void assert_probes(unsigned i, enum probe_kind kind, const char *target, 
 
 /* ---- On a link */
 
+TEST(rule_126_clones_get_a_lease_each)
+{
+    site6_apply(&node, SITE6_LAN(""));
+
+    const struct last_reply6 first = site6_obtain(&node, 1);
+    const struct last_reply6 second =
+        later(MSG6(REQUEST, 1, .mac = 2, .na = "", .pd = ""), &unseen);
+
+    assert_string_not_equal(second.address, first.address);
+    assert_string_not_equal(second.prefix, first.prefix);
+    assert_true(site6_is_bound(&node, second.address) && site6_is_bound(&node, second.prefix));
+    assert_string_equal(later(MSG6(RENEW, 1, .na = first.address), NULL).address, first.address);
+    assert_string_equal(
+        later(MSG6(RENEW, 1, .mac = 2, .na = second.address), NULL).address, second.address);
+    assert_string_equal(refusal, "");
+    /* A relay without option 79 hides which of them renews. */
+    assert_string_equal(
+        later(MSG6(RENEW, 1, .link = LINK, .na = first.address), NULL).address, first.address);
+}
+
+TEST(rule_126_clones_that_share_an_address_part_when_they_renew)
+{
+    site6_apply(&node, SITE6_LAN(""));
+
+    const struct last_reply6 first = site6_obtain(&node, 1);
+    const struct last_reply6 second = later(MSG6(RENEW, 1, .mac = 2, .na = first.address), &unseen);
+
+    assert_int_equal(site6_lease(&second.na, first.address).valid.value, 0);
+    assert_true(site6_is_bound(&node, first.address) && site6_is_bound(&node, second.address));
+}
+
+TEST(rule_126_a_host_with_a_new_mac_address_keeps_its_leases)
+{
+    const struct hardware third = {
+        HARDWARE_ETHERNET, { 2, 0, 0, 0, 0, 3 },
+         6
+    };
+
+    site6_apply(&node, SITE6_LAN(""));
+
+    const struct last_reply6 had = site6_obtain(&node, 1);
+    struct last_reply6 got = later(MSG6(REQUEST, 1, .mac = 2, .na = "", .pd = ""), NULL);
+
+    assert_string_equal(got.address, had.address);
+    assert_string_equal(got.prefix, had.prefix);
+    got = later(MSG6(RENEW, 1, .mac = 3, .na = had.address, .pd = had.prefix), &third);
+    assert_string_equal(got.address, had.address); /* it has answered the probe itself */
+    assert_string_equal(got.prefix, had.prefix);
+    got = later(MSG6(RENEW, 1, .mac = 4, .host = 3, .na = had.address, .pd = had.prefix), &unseen);
+    assert_string_equal(got.address, had.address); /* its link-local address needs no probe */
+    assert_string_equal(got.prefix, had.prefix);
+}
+
 TEST(rule_125_a_client_behind_a_repeater_gets_nothing_that_is_in_use)
 {
     const struct client_message6 guest = MSG6(REQUEST, 2, .mac = 1, .host = 2, .na = "", .pd = "");
@@ -420,6 +473,9 @@ TEST(below_level_5_nothing_else_is_handed_over)
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        CASE(rule_126_clones_get_a_lease_each),
+        CASE(rule_126_clones_that_share_an_address_part_when_they_renew),
+        CASE(rule_126_a_host_with_a_new_mac_address_keeps_its_leases),
         CASE(rule_125_a_client_behind_a_repeater_gets_nothing_that_is_in_use),
         CASE(
             rule_125_a_refused_client_gets_its_reservation_at_the_renewal_after_the_holder_has_gone),

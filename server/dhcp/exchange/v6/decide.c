@@ -44,7 +44,8 @@ static struct class_set classes_by_leases(
                                                                  : NULL;
 
         if (wanted != NULL && !classes_admit(wanted, classes) && at.network == a->network &&
-            row.state == LEASE_BOUND && lease6_is_of(&row, &a->client, row.iaid, n->ignores_duid) &&
+            row.state == LEASE_BOUND &&
+            rules6_is_of(&row, &a->client, row.iaid, a->network, store_level(x->store)) &&
             exchange_was_in_class(x, row.renewed_at, n->on_move)) {
             for (unsigned i = class_set_next(wanted, 0); i < CLASSES_MAX;
                  i = class_set_next(wanted, i + 1)) {
@@ -148,8 +149,12 @@ struct lender exchange6_lender(const struct exchanges *x, const struct exchange6
         .mac = tally_tag_of_hardware(c->hw_type, c->hw_address),
         .circuit = client6_circuit(c, has_limit && is_by_switch(x, e)),
     };
+    struct lender lender = exchange_lender(x, &e->head, tags);
 
-    return exchange_lender(x, &e->head, tags);
+    if (c->hw_source >= HW_SOURCE_RELAY && store_has(x->store, FEATURE_CLONES6)) {
+        lender.client = hash64(c->hw_address, lender.client); /* each clone has its own loans */
+    }
+    return lender;
 }
 
 /* ---- Leases that are unavailable to the client */
@@ -224,8 +229,8 @@ static bool renews_lost_lease(const struct exchanges *x, const struct exchange6 
         for (unsigned i = 0; i < ia->n_items; i++) {
             if (lease6_table_find(store6_leases(x->store), request6_items(q, ia)[i], &row) &&
                 row.state == LEASE_BOUND &&
-                !lease6_is_of(
-                    &row, &e->requester.client, ia->iaid, e->head.network->ipv6.ignores_duid)) {
+                !rules6_is_of(
+                    &row, &e->requester.client, ia->iaid, e->head.network, store_level(x->store))) {
                 return true;
             }
         }

@@ -91,7 +91,8 @@ void exchange6_check_duplicate(struct exchanges *x, const struct exchange6 *e, s
         duid_format(e->request.client, duid));
 }
 
-/* Raises event=handover-refused if the client was denied a lease that another IA holds. */
+/* Raises event=handover-refused if the client was denied a lease that another IA holds. A clone
+ * raises event=duid-shared instead. */
 static void report_refused_handover(struct exchanges *x, const struct exchange6 *e)
 {
     const struct client_key client = { e->request.client, REPORTED_HANDOVER };
@@ -102,6 +103,7 @@ static void report_refused_handover(struct exchanges *x, const struct exchange6 
     struct lease6 row;
 
     if (why == NULL || !lease6_table_find(store6_leases(x->store), e->plan.withheld, &row) ||
+        lease6_is_of_other_mac(&row, &e->requester.client, row.iaid) ||
         !should_report(x, e, client, &x->v6->handover_limit, &suppressed)) {
         return;
     }

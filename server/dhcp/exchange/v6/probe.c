@@ -72,6 +72,16 @@ static bool is_tied_with(const struct exchanges *x, const struct lease6 *holder)
     return false;
 }
 
+/* Returns whether the client has answered for @holder: itself, with its former MAC address. */
+static bool is_answered_by_client(
+    const struct exchanges *x, const struct probe6 *p, const struct lease6 *holder)
+{
+    const struct client6 *client = &x->v6->current.requester.client;
+
+    return lease6_is_of_other_mac(holder, client, holder->iaid) &&
+           bytes_equal(hardware_address(&p->responder), client->hw_address);
+}
+
 enum holder_state6 exchange6_holder_state(
     void *data, const struct lease6 *holder, struct ip6 target)
 {
@@ -80,8 +90,12 @@ enum holder_state6 exchange6_holder_state(
     if (p == NULL || p->state == HOLDER6_UNKNOWN) {
         return is_tied_with(data, holder) ? HOLDER6_RENEWED : HOLDER6_UNKNOWN;
     }
-    if (p->state == HOLDER6_ANSWERS || instant_equal(p->renewed_at, holder->renewed_at)) {
-        return p->state;
+
+    const enum holder_state6 state =
+        is_answered_by_client(data, p, holder) ? HOLDER6_GONE : p->state;
+
+    if (state == HOLDER6_ANSWERS || instant_equal(p->renewed_at, holder->renewed_at)) {
+        return state;
     }
     return HOLDER6_RENEWED;
 }

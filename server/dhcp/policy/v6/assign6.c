@@ -30,7 +30,12 @@ static bool is_record(const struct assignment6 *g, const struct lease6 *row)
 
     return (row->state == LEASE_BOUND || row->state == LEASE_REVOKED) &&
            (lease6_kind_of(row->prefix) == LEASE6_ADDRESS) == (ia->kind == IA_ADDRESSES) &&
-           lease6_is_of(row, &g->f->requester->client, ia->iaid, ipv6_of(g)->ignores_duid);
+           rules6_is_of(
+               row,
+               &g->f->requester->client,
+               ia->iaid,
+               g->f->requester->network,
+               g->f->context.level);
 }
 
 bool assign6_find_own(const struct assignment6 *g, struct prefix6 p, struct lease6 *ret_row)

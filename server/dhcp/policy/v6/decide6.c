@@ -35,7 +35,7 @@ bool decide6_knows(
     *ret_renewed = (struct instant){ -1 };
     while (lease6_table_next_of_duid(g->leases, a->client.duid, &cursor, &row)) {
         if (lease6_network(g->map, &row) == a->network &&
-            lease6_is_of(&row, &a->client, row.iaid, a->network->ipv6.ignores_duid)) {
+            rules6_is_of(&row, &a->client, row.iaid, a->network, g->level)) {
             *ret_renewed = instant_max(*ret_renewed, row.renewed_at);
         }
     }
@@ -212,6 +212,24 @@ static bool names_reserved(const struct assignment6 *g)
     return false;
 }
 
+/* Returns whether the IA renews a lease that it has with another MAC address. It then takes that
+ * over, or gets another if a clone uses it. */
+static bool names_lease_of_other_mac(const struct assignment6 *g)
+{
+    const struct requester6 *a = g->f->requester;
+    const struct request6_ia *ia = &a->request->ias[g->ia];
+    const struct prefix6 *items = request6_items(a->request, ia);
+    struct lease6 row;
+
+    for (unsigned i = 0; i < ia->n_items; i++) {
+        if (lease6_table_find(g->f->context.leases, items[i], &row) && row.state == LEASE_BOUND &&
+            lease6_is_of_other_mac(&row, &a->client, ia->iaid)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* An IA_PD without a binding gets a new prefix if its length hint differs from the prefixes that it
  * names (RFC 8168 3.5). The REBIND of an unknown router may be meant for another server. */
 static bool gets_hinted_prefix(const struct assignment6 *g, bool is_ours)
@@ -240,7 +258,7 @@ static struct decision renew(struct assignment6 *g)
     for (g->ia = 0; g->ia < q->n_ias; g->ia++) {
         const bool is_known = assign6_has_record(g) || names_reserved(g);
 
-        has_record[g->ia] = is_known || assign6_can_adopt(g);
+        has_record[g->ia] = is_known || assign6_can_adopt(g) || names_lease_of_other_mac(g);
         is_ours |= has_record[g->ia];
         g->is_known |= is_known || (has_record[g->ia] && g->f->is_in_doubt);
     }

@@ -45,27 +45,40 @@ static struct ip6 relay_of(const struct client6 *c, struct ip6 relay_address)
                                         : IP6_ANY;
 }
 
-static bool is_clients(const struct requester6 *a, const struct lease6 *l)
+static bool is_clients(const struct decide6_facts *f, const struct lease6 *l)
 {
-    return lease6_is_of(l, &a->client, l->iaid, a->network->ipv6.ignores_duid);
+    return rules6_is_of(l, &f->requester->client, l->iaid, f->requester->network, f->context.level);
 }
 
 /* Returns whether the message has the IA of @l, so that the client goes on using that lease. */
-static bool is_in_message(const struct requester6 *a, const struct lease6 *l)
+static bool is_in_message(const struct decide6_facts *f, const struct lease6 *l)
 {
-    return is_clients(a, l) && decide6_has_ia_of(a->request, l);
+    return is_clients(f, l) && decide6_has_ia_of(f->requester->request, l);
 }
 
-/* Returns whether client and holder are one interface;
- * a link-local address is unique on its link. */
-static bool is_same_interface(const struct requester6 *a, const struct lease6 *holder)
+/* A link-local address is unique on its link. */
+static bool is_same_link_local(const struct requester6 *a, const struct lease6 *holder)
 {
     const struct client6 *h = &holder->client;
     const bool is_same_link = ip6_equal(h->link_address, a->client.link_address) &&
                               bytes_equal(h->interface_id, a->client.interface_id);
 
-    return ip6_equal(holder->next_hop, a->next_hop) && !client6_has_other_mac(h, &a->client) &&
+    return ip6_equal(holder->next_hop, a->next_hop) &&
            (is_same_link || client6_has_same_mac(h, &a->client));
+}
+
+/* Returns whether client and holder are one interface. */
+static bool is_same_interface(const struct requester6 *a, const struct lease6 *holder)
+{
+    return is_same_link_local(a, holder) && !client6_has_other_mac(&holder->client, &a->client);
+}
+
+/* Returns whether only the MAC address of the holder has changed, as in a failover of a bond. The
+ * client would answer a probe itself. */
+static bool has_changed_mac(const struct requester6 *a, const struct lease6 *holder)
+{
+    return lease6_is_of_other_mac(holder, &a->client, holder->iaid) &&
+           decide6_has_ia_of(a->request, holder) && is_same_link_local(a, holder);
 }
 
 /* Returns an address leased to the same interface as the delegated prefix @holder, or ::. */
@@ -78,8 +91,7 @@ static struct ip6 address_of_router(const struct decide6_facts *f, const struct 
         if (lease6_kind_of(l.prefix) == LEASE6_ADDRESS &&
             lease_period_is_running(&l.period, f->context.now) &&
             ip6_equal(l.next_hop, holder->next_hop) &&
-            lease6_network(f->context.map, &l) == f->requester->network &&
-            !is_in_message(f->requester, &l)) {
+            lease6_network(f->context.map, &l) == f->requester->network && !is_in_message(f, &l)) {
             return l.prefix.address;
         }
     }
@@ -117,6 +129,9 @@ struct holder_probe6 handover6_probe(const struct decide6_facts *f, const struct
     const struct requester6 *a = f->requester;
     struct holder_probe6 p = handover6_probe_of_address(holder);
 
+    if (has_changed_mac(a, holder)) {
+        return (struct holder_probe6){ .kind = PROBE_NONE };
+    }
     if (p.kind == PROBE_ND && is_behind_router(&a->client, a->relay_address, a->next_hop)) {
         p.kind = PROBE_ICMP6;
         p.control = relay_of(&a->client, a->relay_address);
@@ -196,6 +211,9 @@ static enum handover6 decide_by_probe(
     const struct holder_probe6 probe = handover6_probe(f, &v->old);
     const bool is_doubtful = is_contested(f, v);
 
+    if (has_changed_mac(f->requester, &v->old)) {
+        return HANDOVER6_ALLOWED;
+    }
     if (probe.kind != PROBE_ND && is_doubtful) {
         return HANDOVER6_RENEWS;
     }
@@ -228,9 +246,8 @@ enum handover6 handover6_decide(
     const bool has_other_reserved =
         v->has_other && network6_reservation_of(f->context.map, v->other.prefix) != NULL;
 
-    if (!lease_period_is_for_client(&v->old.period, f->context.now) ||
-        is_in_message(f->requester, &v->old) ||
-        (is_clients(f->requester, &v->old) && has_other_reserved)) {
+    if (!lease_period_is_for_client(&v->old.period, f->context.now) || is_in_message(f, &v->old) ||
+        (is_clients(f, &v->old) && has_other_reserved)) {
         return HANDOVER6_NONE;
     }
     if (!v->is_handed_over) {
