@@ -8,7 +8,7 @@ import os
 import shlex
 import subprocess
 
-from lab import DHCLIENT, HERE, UNPACKED, Lab
+from lab import DHCLIENT, DHCLIENT_CONF, HERE, UNPACKED, Lab
 
 SCRIPT = os.path.join(HERE, "client-script")
 
@@ -39,6 +39,7 @@ class RealClient6:
         lab.add_bridge(self.behind)
         lab.plug(self.namespace, "down0", self.behind)
         self.link_local = lab.link_local(self.namespace, "eth0")
+        lab.set_ipv6(self.namespace, "eth0/accept_dad", 1)  # as on any host; the lab turns it off elsewhere
         self.folder = os.path.join(lab.folder, self.namespace)
         self.log = os.path.join(self.folder, "log")
         self.process: subprocess.Popen[bytes] | None = None
@@ -79,12 +80,12 @@ class Dhclient6(RealClient6):
     name = "dhclient"
 
     def command(self) -> str:
-        return f"exec {DHCLIENT} -6 -N -P -d -v -sf {SCRIPT} -cf /dev/null -lf /var/lib/leases -pf /run/pid eth0"
+        return f"exec {DHCLIENT} -6 -N -P -d -v -sf {SCRIPT} -cf {DHCLIENT_CONF} -lf /var/lib/leases -pf /run/pid eth0"
 
 
 class Dhcpcd6(RealClient6):
     name = "dhcpcd"
-    CONF = "duid\nipv6only\nnoipv6rs\nnodelay\ninterface eth0\nia_na 1\nia_pd 2 down0/1\n"
+    CONF = "duid\nipv6only\nnoipv6rs\ninterface eth0\nia_na 1\nia_pd 2 down0/1\n"
 
     def command(self) -> str:
         conf = self.write("dhcpcd.conf", self.CONF)

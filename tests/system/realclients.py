@@ -1,6 +1,7 @@
 """Real DHCP clients as a host would run them: started, cut off, rebooted, told to release.
 
-Each has a network namespace, a hardware address and files of its own. What it did is read in the
+Each keeps the settings of its package, but sends a name, is known by its MAC address, and
+checks its address by ARP. Each has a network namespace and files of its own. What it did is read in the
 logs of the nodes, at level debug: one line for each message, with its kind and what was answered.
 """
 import os
@@ -11,7 +12,7 @@ import struct
 import threading
 import time
 
-from lab import DHCLIENT, HERE, run, wait_for
+from lab import DHCLIENT, DHCLIENT_CONF, HERE, run, wait_for
 
 SCRIPT = os.path.join(HERE, "client-script")
 LINE = re.compile(r"event=exchange kind=(\S+) answer=(\S+) reason=\S+ client=(\S+) address=(\S+)")
@@ -88,13 +89,14 @@ class Client:
 
 class Dhclient(Client):
     name = "dhclient"
-    CONF = ("initial-interval 1; backoff-cutoff 2; retry 2; select-timeout 0; reboot 4;\n"
-            "send fqdn.fqdn \"{}.\"; send fqdn.encoded on; send fqdn.server-update on;\n")
+    # With its own timers it sends no second request within a lease of seconds, and so never rebinds.
+    CONF = ('include "{}"; initial-interval 1; backoff-cutoff 2;\n'
+            'send fqdn.fqdn "{}."; send fqdn.encoded on; send fqdn.server-update on;\n')
 
     def words(self, *more):
         files = os.path.join(self.folder, "dhclient")
         with open(f"{files}.conf", "w") as f:
-            f.write(self.CONF.format(self.host_name))
+            f.write(self.CONF.format(DHCLIENT_CONF, self.host_name))
         return [DHCLIENT, "-4", "-d", "-v", *more, "-e", "check=yes", "-sf", SCRIPT,
                 "-cf", f"{files}.conf", "-lf", f"{files}.leases", "-pf", f"{files}.pid", "eth0"]
 
@@ -107,8 +109,7 @@ class Udhcpc(Client):
 
     def words(self):
         wish = ["-r", self.last] if self.last else []
-        return ["busybox", "udhcpc", "-f", "-i", "eth0", "-s", SCRIPT, "-t", "20", "-T", "1", "-A", "1", "-a",
-                "-F", self.host_name, *wish]
+        return ["busybox", "udhcpc", "-f", "-i", "eth0", "-s", SCRIPT, "-a", "-F", self.host_name, *wish]
 
     def power_off(self):
         self.last = self.address()
@@ -127,7 +128,7 @@ class Dhcpcd(Client):
         return ["unshare", "-m", "sh", "-c",
                 f"mount --bind {self.folder}/run /run && mkdir -p /var/lib/dhcpcd && "
                 f"mount --bind {self.folder}/var /var/lib/dhcpcd && mkdir -p /run/dhcpcd && "
-                f"exec dhcpcd -B -4 -d -f /dev/null -I '' -h {self.host_name} -F both -c {SCRIPT} eth0"]
+                f"exec dhcpcd -B -4 -d -I '' -h {self.host_name} -F both -c {SCRIPT} eth0"]
 
     def release(self):
         self.process.send_signal(signal.SIGALRM)

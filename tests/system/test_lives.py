@@ -1,5 +1,6 @@
 """Four real clients live through it all, at the same time: an address that somebody else uses, then
-another one, its renewal, its renewal from any server when the first is gone, a reboot, and the release.
+another one, its renewal, its renewal from any server when the first is gone, a reboot, a move to a
+reserved address, and the release.
 
 The first address that a client checks by ARP is in use, by a host that only this client can hear. So
 it is the client that finds the conflict, and not the server.
@@ -97,12 +98,23 @@ def reboot(client):
     raise AssertionError(f"no {kind[0]}")
 
 
+def move(client, node):
+    """Reserves an address for the client, which must hear the NAK to its renewal, and so need not rebind."""
+    reserved = f"192.168.77.{20 + int(client.mac[-1])}"
+    renew(client)
+    node.ctl("reservation", "add", reserved, "--hw-address", client.mac)
+    assert wait_for(lambda: client.address() == reserved, LONG), "no move"
+    assert client.count("renewing", "nak") and not client.count("rebinding", "nak"), "the NAK to its renewal is not heard"
+    return reserved
+
+
 def release(client, address, nodes):
     time.sleep(1)
     client.release()
     assert wait_for(lambda: any(said[0] == "release" for said in client.said()), LONG), "no release"
     for node in nodes:
-        assert wait_for(lambda n=node: column_of(n, address, "state") == "released", LONG), "still held"
+        assert wait_for(lambda n=node: ("released",) in n.sql(f"select reason from history where address = '{address}'"), LONG), \
+            "still leased"
 
 
 def live(client, squatter, nodes):
@@ -116,7 +128,7 @@ def live(client, squatter, nodes):
         assert wait_for(lambda: client.address() == address, LONG), "another address after rebinding"
         reboot(client)
         assert wait_for(lambda: client.address() == address, LONG), "another address after the reboot"
-        release(client, address, nodes)
+        release(client, move(client, nodes[0]), nodes)
     except (AssertionError, RuntimeError) as failure:
         return f"{failure}\nheard of it: {client.said()}\n{client.log_text()[-3000:]}\n{client.memory()}"
     return None

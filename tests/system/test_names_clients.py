@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, usual_lab
 from dns_servers import dig
-from lab import client_words, wait_for
+from lab import DHCLIENT_CONF, client_words, wait_for
 from names import DOMAIN_NAME, FQDN, HOST_NAME, ZONE, E, N, NamedClient, O, S, fqdn, labels, told
 from rawclient import ACK, DISCOVER, INFORM, OFFER
 
@@ -222,7 +222,7 @@ def test_a_real_client_gets_its_name(lab):
     with open(path, "w") as f:
         f.write('send fqdn.fqdn "Real-One"; send fqdn.encoded on; send fqdn.server-update on;\n'
                 "request subnet-mask, host-name, domain-name;\n")
-    lab.spawn(namespace, *[path if word == "/dev/null" else word for word in client_words("dhclient", lab, namespace)])
+    lab.spawn(namespace, *[path if word == DHCLIENT_CONF else word for word in client_words("dhclient", lab, namespace)])
     assert wait_for(lambda: addresses_of(lab.nodes[1], "real-one"), 30)
 
     def noted():
