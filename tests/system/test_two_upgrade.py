@@ -8,8 +8,10 @@ import re
 import pytest
 
 from audit import is_verified
+from browser import Browser
 from commands import refusal
 from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab, usual_lab
+from https import offer
 from lab import LAN, PATIENCE_S, wait_for
 from load import Rounds, all_go_on, asking
 from pair import KEY, cut_power, have_stock, is_recorded, loans_file, reunite, spares_of
@@ -213,6 +215,23 @@ def test_a_pair_keeps_the_defaults_of_0_9_until_the_upgrade_is_finished():
         assert printer.obtain().yiaddr == "192.168.77.9"
         printer.close()
         no_crash(lab, killed=(1,))
+
+
+def test_the_dashboard_says_which_defaults_change():
+    with offline_ca_lab(nodes=1, has_defaults=True) as lab:
+        node = lab.nodes[1]
+        node.program, node.environment["OLDER_LEVEL"] = OLDER, "10"
+        offer(node)
+        lab.start(network())
+        restart(lab, node, LEASEHOLD)
+        with Browser(node.namespace, lab.folder) as browser:
+            browser.enter(node, "admin", "cluster")
+            browser.press("Finish the upgrade")
+            browser.sees("Clients keep their addresses")
+            browser.press("Finish the upgrade")
+            browser.sees("The upgrade is finished", "In every network, a server without quorum", "the servers now ping")
+            browser.press("Close")
+            assert not browser.complaints()
 
 
 def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():

@@ -54,7 +54,7 @@ def upgrade(owner, nodes, loads):
         assert all_go_on(loads)
         start(machine)
     assert_either_could_serve(nodes)
-    with owner.job("an upgrade", 8):
+    with owner.job("an upgrade", 7):
         owner.visit("192.168.1.2")
         owner.turn_to("cluster")
         owner.click("Finish the upgrade")
@@ -63,8 +63,7 @@ def upgrade(owner, nodes, loads):
         owner.actions.pop()  # an owner needs no second try
         assert wait_for(lambda: status(nodes[1])["feature_level"] == HIGHEST)
         owner.click("Finish the upgrade")
-        owner.sees("The upgrade is finished", "the servers now ping an address")
-        owner.click("Close")
+        owner.sees("The upgrade is finished.")
     with owner.job("letting one node serve alone", 3):
         for words in ("Let one node serve alone", "Review and apply", "Apply"):
             owner.click(words)
