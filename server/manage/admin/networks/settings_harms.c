@@ -76,10 +76,10 @@ bool settings_trial_run(
         http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
     }
 
-    const bool is_done =
-        r == 0 && add_outdated(harms, outdated) && harms_of_settings(harms, f->kept, f->map) &&
-        settings_warnings_add_harms(request, answer, f->kept, f->map, change.rows, harms) &&
-        harms_of_clients(harms, f, &e.count);
+    const bool is_done = r == 0 && add_outdated(harms, outdated) &&
+                         harms_of_settings(harms, f->kept, f->map) &&
+                         settings_warnings_add_harms(request, answer, f, change.rows, harms) &&
+                         harms_of_clients(harms, f, &e.count);
 
     harms_count_deinit(&e.count);
     return is_done;

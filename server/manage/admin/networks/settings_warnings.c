@@ -451,19 +451,18 @@ static bool is_among(const json_t *warning, const json_t *warnings)
 bool settings_warnings_add_harms(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct network_map *before,
-    const struct network_map *after,
+    const struct forecast *f,
     const struct network_map *rows,
     json_t *harms)
 {
     struct review had = {
-        .request = request, .answer = answer, .map = before, .warnings = json_array()
+        .request = request, .answer = answer, .map = f->kept, .warnings = json_array()
     };
     struct review has = { .request = request,
                           .answer = answer,
-                          .map = after,
-                          .rows = rows != NULL ? rows : before,
-                          .known = before,
+                          .map = f->map,
+                          .rows = rows != NULL ? rows : f->kept,
+                          .known = f->kept,
                           .warnings = json_array() };
     bool is_good = check_own_links(&has) && check_nodes(&has) && check_reservations(&has) &&
                    has.warnings != NULL;

@@ -3,6 +3,7 @@
 
 #include "server/config/settings_file.h"
 #include "server/manage/admin/common/handler.h"
+#include "storage/state/forecast.h"
 
 /*
  * Compares new settings with the running cluster: with the links and addresses of the nodes, and
@@ -17,14 +18,12 @@ json_t *settings_warnings(
     const struct settings_file *settings,
     const struct network_map *rows);
 
-/* Adds to @harms what the change from @before to @after brings of that, if it leaves clients
- * unserved or reservations without effect. @before has the stored reservations. Returns false with
- * @answer filled in, or when out of memory. */
+/* Adds to @harms what the change of @f brings of that, if it leaves clients unserved or
+ * reservations without effect. Returns false with @answer filled in, or when out of memory. */
 bool settings_warnings_add_harms(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct network_map *before,
-    const struct network_map *after,
+    const struct forecast *f,
     const struct network_map *rows,
     json_t *harms);
 
