@@ -164,9 +164,14 @@ bool ctl_print_review(const json_t *forecast, const char *file)
     return node_finds_harm(forecast) || n_hit > UNCONFIRMED_CLIENTS_MAX || is_risky;
 }
 
+struct consent {
+    char etag[ETAG_MAX]; /* of the version that may be replaced */
+    bool is_forced;      /* also by a harmful change */
+};
+
 /*
  * Shows the result of a dry run, and asks for confirmation if the change is harmful or its effect
- * is large. Pins @request to the version that was reviewed; @etag is the buffer for that. Returns
+ * is large. Pins @request to the version that was reviewed, and fills in @c. Returns
  * CTL_DONE to proceed, or another exit code.
  */
 static int review_interactively(
@@ -174,8 +179,7 @@ static int review_interactively(
     struct node_request *request,
     const struct settings_put *put,
     FILE *answers,
-    char etag[ETAG_MAX],
-    bool *ret_is_harmful)
+    struct consent *c)
 {
     struct node_request ahead = *request;
     struct node_response answer;
@@ -192,9 +196,9 @@ static int review_interactively(
     bool needs_confirmation = ctl_print_review(answer.body, put->name);
     bool is_refused = line->values[CTL_OPTION_STRICT] != NULL && node_finds_harm(answer.body);
 
-    *ret_is_harmful = node_finds_harm(answer.body);
+    c->is_forced = node_finds_harm(answer.body);
     node_response_deinit(&answer);
-    request->if_match = format_etag(version, etag);
+    request->if_match = format_etag(version, c->etag);
     return !is_refused &&
                    (!needs_confirmation || ctl_confirm(answers, "apply these settings?", false))
                ? CTL_DONE
@@ -228,12 +232,11 @@ static int print_answer(
 int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put)
 {
     char query[SETTINGS_QUERY_MAX] = "";
-    char etag[ETAG_MAX];
+    struct consent consent = { .is_forced = line->values[CTL_OPTION_FORCE] != NULL };
     const char *given = line->values[CTL_OPTION_COMMENT];
     const char *comment = given != NULL ? given : put->comment;
     bool is_dry = line->values[CTL_OPTION_DRY_RUN] != NULL;
     bool is_strict = line->values[CTL_OPTION_STRICT] != NULL && !is_dry;
-    bool is_forced = line->values[CTL_OPTION_FORCE] != NULL;
     struct node_response answer;
     struct node_request request = {
         .socket = ctl_socket(line),
@@ -241,7 +244,7 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
         .query = query,
         .body = put->text,
         .type = "application/yaml",
-        .if_match = format_etag(put->version, etag),
+        .if_match = format_etag(put->version, consent.etag),
         .file = put->file,
     };
 
@@ -253,17 +256,17 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
 
     print_notes(put->text, put->name);
 
-    bool may_prompt = !is_dry && !is_forced && line->values[CTL_OPTION_YES] == NULL;
+    bool may_prompt = !is_dry && !consent.is_forced && line->values[CTL_OPTION_YES] == NULL;
     bool is_piped = strcmp(put->name, "-") == 0;
     FILE *answers = may_prompt ? open_answers(line, is_piped) : NULL;
     bool is_reviewed = answers != NULL;
-    int exit = is_reviewed ? review_interactively(line, &request, put, answers, etag, &is_forced)
-                           : CTL_DONE;
+    int exit =
+        is_reviewed ? review_interactively(line, &request, put, answers, &consent) : CTL_DONE;
 
     if (answers != NULL && is_piped) {
         (void)fclose(answers);
     }
-    if (is_forced && !is_dry) {
+    if (consent.is_forced && !is_dry) {
         (void)url_add_parameter(query, sizeof query, "force", "yes"); /* or the node refuses */
     }
     exit = exit == CTL_DONE ? node_call(&request, put->name, &answer) : exit;
