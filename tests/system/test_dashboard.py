@@ -294,9 +294,9 @@ def test_a_role_sees_only_the_buttons_that_it_may_use(lab, page, role, buttons):
 def test_an_unknown_address_leads_to_the_first_page(lab, page):
     for unknown in "overview", "constructor/%":
         page.go("cluster")
-        page.until(lambda: page.text_of("h1") == "All nodes answer")
+        page.until(lambda: page.driver.find_elements("css selector", ".page.cluster"))
         page.go(unknown)
-        page.until(lambda: page.text_of("h1") == "1 thing needs you")
+        page.until(lambda: page.driver.find_elements("css selector", ".page.home"))
 
 
 def test_every_page_fits_can_be_read_and_keeps_names_as_text(lab, page):
