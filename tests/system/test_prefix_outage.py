@@ -10,6 +10,7 @@ from rawclient6 import Cable, Client6
 HEARD, TOLD, VALID_S = "2001:db8:1::/64", "2001:db8:2::/64", 20
 SETTINGS = """\
 without-quorum: serve
+spare: 10
 prefixes: [{name: heard, from: lan, router: "fe80::ff:fe00:1"}, {name: told}]
 networks: [{name: lan, ipv6: {subnets: [{subnet: heard}, {subnet: told}]}}]
 """
