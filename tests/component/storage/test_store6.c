@@ -289,13 +289,14 @@ TEST(rule_152_a_handover_at_one_limit_does_not_exceed_the_other)
     ASSERT_OUTCOME(hand_over(IA(3, .line = "port1"), A), "done");
 }
 
-TEST(rule_126_copies_of_a_machine_are_two_clients_with_match_duid_no)
+TEST(rule_126_copies_of_a_machine_are_two_clients)
 {
     v6_network(LAN);
     ASSERT_OUTCOME(v6_bind(IA(1, .mac = 2), A), "done");
-    ASSERT_OUTCOME(v6_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(v6_bind(IA(1), A), "taken");
+    ASSERT_OUTCOME(hand_over(IA(1), A), "done");
     v6_network(LAN ", match-duid: no");
-    ASSERT_OUTCOME(v6_bind(IA(1, .mac = 2), A), "taken");
+    ASSERT_OUTCOME(hand_over(IA(1, .mac = 2), A), "taken");
     assert_string_equal(v6_choose(IA(1), LEASE6_ADDRESS, NULL), A);
     assert_string_not_equal(
         v6_choose(IA(1, .mac = 2), LEASE6_ADDRESS, NULL),
@@ -495,7 +496,7 @@ int main(void)
         CASE(rule_125_a_renewal_after_the_probe_wins),
         CASE(rule_125_nothing_else_passes_on),
         CASE(rule_152_a_handover_at_one_limit_does_not_exceed_the_other),
-        CASE(rule_126_copies_of_a_machine_are_two_clients_with_match_duid_no),
+        CASE(rule_126_copies_of_a_machine_are_two_clients),
         CASE(rule_142_a_release_frees_nothing_that_was_renewed_after_it),
         CASE(rule_143_a_declined_address_is_in_quarantine_for_a_while),
         CASE(a_decline_does_not_shorten_the_hold_of_a_revoked_lease),
