@@ -144,6 +144,14 @@ bool to_dhcpd_is_by_mac(const struct reservation *r)
 /* Writes the identifier of the host. dhcpd matches a host by a single one. */
 static void write_identifier(struct dhcpd_export *e, const struct reservation *r)
 {
+    if (r->hw_address.n > 0 && !to_dhcpd_is_by_mac(r)) {
+        plan_note(
+            e->plan,
+            PLAN_CHANGED,
+            0,
+            "the reservation of %s has several identifiers: dhcpd does not check its MAC address",
+            export_host_name(e->plan, r));
+    }
     if (r->client_id.n > 0) {
         to_dhcpd_write(
             e, "option dhcp-client-identifier %s;", export_hex(e->plan, r->client_id, "", ':'));
