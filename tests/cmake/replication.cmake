@@ -59,7 +59,7 @@ component_test(cluster_pair LINK replication PkgConfig::UV)
 target_link_options(component_cluster_pair PRIVATE LINKER:--wrap=turn_clock_monotonic,--wrap=loans_file_write)
 component_test(owed LINK replication PkgConfig::UV)
 component_test(replica LINK replication PkgConfig::UV)
-as_older_program(component_replica)
+as_older_node(component_replica)
 component_test(turn_clock LINK replication PkgConfig::UV)
 target_link_options(component_turn_clock PRIVATE LINKER:--wrap=clock_gettime)
 

@@ -102,10 +102,11 @@ def replace_printer(owner, place):
     old = place.plug_in(PRINTER)
     assert_gets(old, "192.168.20.12")
     old.power_off()
-    with owner.job("replacing a printer", 4):
+    with owner.job("replacing a printer", 5):
         find(owner, "Принтер")
         owner.click("Change")
         owner.fill("MAC", Keys.CONTROL + "a" + Keys.NULL + NEW_PRINTER)
+        owner.fill("The old device is gone", Keys.SPACE)  # behind a relay, the nodes cannot see that
         owner.click("Change")
         owner.sees("The reservation is changed.", NEW_PRINTER, "Принтер Kyocera")
     new = place.plug_in(NEW_PRINTER)

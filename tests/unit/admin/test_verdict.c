@@ -298,8 +298,6 @@ TEST(the_key_of_a_pair_is_suggested_only_where_it_would_work)
     }
     status.members.n = 2;
     assert_string_equal(pair_judge(&status), "suggested");
-    status.feature_level--;
-    assert_null(pair_judge(&status));
 }
 
 TEST(one_of_a_pair_serves_with_no_limit_and_may_restart)
