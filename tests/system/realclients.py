@@ -101,6 +101,8 @@ class Dhclient(Client):
                 "-cf", f"{files}.conf", "-lf", f"{files}.leases", "-pf", f"{files}.pid", "eth0"]
 
     def release(self):
+        # It releases what its file of leases has, and writes that at most every 15 seconds.
+        assert wait_for(lambda: f"fixed-address {self.address()};" in self.memory(), 60), "the lease is not in its file"
         run("ip", "netns", "exec", self.namespace, *self.words("-r"))
 
 

@@ -249,7 +249,7 @@ def test_the_job_of_a_step_gives_it_a_button_whatever_its_words(lab, page):
 
 def test_an_administrator_pauses_a_node_and_lets_another_lead(lab, page):
     node = lab.nodes[1]
-    page.enter(node, "admin", "nodes")
+    page.enter(node, "admin", "cluster")
     page.sees("All nodes answer", "1 node may fail", "Node 1 runs Leasehold")
     page.press("Pause", beside="Node 3")
     page.sees("Node 3 is paused.", "2 of 3 nodes answer")

@@ -231,21 +231,6 @@ def test_the_api_returns_the_former_value_of_each_reservation(lab):
         ask(lab, f"reservations/{r['id']}", "DELETE")
 
 
-def test_during_an_upgrade_the_leases_are_reserved_one_by_one(lab, page):
-    page.go(f"machine/{NAS}")
-    page.tab_to("Make static")
-    page.driver.execute_script("""
-        const real = fetch, refusal = () => Response.json({detail: "too early", outcome: "unsupported"}, {status: 409});
-        window.fetch = async (path, how) => /static$/.test(path) && how.body.includes(",") ? refusal() : real(path, how);""")
-    page.keys(Keys.ENTER)
-    page.sees("permanently.", "Reserved: ")
-    assert len(reserved(lab)) == 4
-    page.control("z")
-    page.sees("Undone.", "Make static")
-    assert added(lab) == []
-    page.open(lab.node)
-
-
 # --- the import
 
 

@@ -58,6 +58,7 @@ def set_up(owner, first, second):
     owner.follow_link(first)
     owner.create_cluster()
     owner.upload("a.rsc", "b.rsc", files=FILES)
+    owner.on("[id='choice-windows-1251']", lambda choice: choice.click())
     owner.sees('address-lists=cameras of "Камера: ворота" (192.168.40.13)', "The next server that you add then answers only if")
     assert len(owner.driver.find_elements("css selector", ".gets.lacking")) == 1  # the guests, who have no DNS server
     assert owner.field("gw-b is the backup").is_selected()

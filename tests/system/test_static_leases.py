@@ -106,7 +106,7 @@ def replace_printer(owner, place):
         find(owner, "Принтер")
         owner.click("Change")
         owner.fill("MAC", Keys.CONTROL + "a" + Keys.NULL + NEW_PRINTER)
-        owner.fill("The old device is gone", Keys.SPACE)  # behind a relay, the nodes cannot see that
+        owner.fill("The old device is gone, so free its address at once", Keys.SPACE)  # a relay hides that from the nodes
         owner.click("Change")
         owner.sees("The reservation is changed.", NEW_PRINTER, "Принтер Kyocera")
     new = place.plug_in(NEW_PRINTER)
