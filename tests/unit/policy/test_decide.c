@@ -248,7 +248,10 @@ TEST(rule_50_adoption_does_not_get_around_what_depends_on_the_relay)
         .name = { (const uint8_t *)"ports", 5 },
         .terms = &by_port,
         .n_terms = 1,
-        .times = { { TIMES_UNSET_S }, { TIMES_UNSET_S }, { TIMES_UNSET_S }, { TIMES_UNSET_S } }
+        .times = { .min = { TIMES_UNSET_S },
+                 .default_ = { TIMES_UNSET_S },
+                 .max = { TIMES_UNSET_S },
+                 .headroom = { TIMES_UNSET_S } },
     };
 
     for (unsigned i = 0; i < 3; i++) {
