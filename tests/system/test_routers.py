@@ -119,6 +119,7 @@ def test_rule_164_a_relay_on_the_link_of_the_nodes_takes_no_route_away(lab, cabl
 
 def test_rule_164_routes_follow_a_new_card_and_come_back_by_themselves(lab, cable, ending):
     client, prefix = router(cable)
+    del cable.macs[client.link_local]  # an old card that still answers would be a clone's
     moved = Client6(cable, duid=client.duid)
     moved.last = client.last
     assert moved.rebind().prefixes == [prefix]

@@ -104,7 +104,8 @@ def test_the_page_notices_a_host_that_does_not_even_refuse(lab, page):
     """Here the request for the status never times out, so only the probe beside it can tell."""
     page.driver.execute_script("""
         const real = fetch;
-        window.fetch = (path, how) => path.includes("/status") ? (window.isPatient = true) && real(path) : real(path, how);""")
+        window.fetch = (path, how) => path.includes("/status")
+          ? (window.isPatient = true) && real(path, { headers: how.headers }) : real(path, how);""")
     page.until(lambda: page.driver.execute_script("return window.isPatient"))
     lab.nodes[1].process.send_signal(signal.SIGSTOP)
     try:
