@@ -134,7 +134,7 @@ def test_an_operators_address_stays_beside_the_clients_and_names_without_a_known
         reply = Client6(lab.cable, mac=MAC, extra=[fqdn("carla")]).obtain(ia_na(1))
         both = sorted([*reply.addresses, f"{LAN6}::ff:fe00:1"])
         assert wait_for(lambda: bind.values(f"carla.{ZONE}", "AAAA") == both, 3 * PATIENCE_S, 0.2)
-        assert wait_for(lambda: bind.values(name, "DHCID"), 3 * PATIENCE_S, 0.2) and bind.values(name, "AAAA") == [own]
+        assert [bind.values(name, kind) for kind in ("A", "AAAA", "DHCID")] == [[f"{LAN}.10"], [own], []], "it has no mark"
     for ttl in range(60, 93):
         apply_settings(lab, settings(f"ttl: {ttl}s"))
     node.stop()

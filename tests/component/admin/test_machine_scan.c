@@ -157,7 +157,8 @@ static void check_machine(sqlite3 *db, const json_t *machine)
     (void)snprintf(
         sql,
         sizeof sql,
-        "SELECT sum(n), min(started_at) FROM (SELECT 1 AS n, started_at FROM leases WHERE %s "
+        "SELECT sum(n), strftime('%%Y-%%m-%%dT%%H:%%M:%%fZ', min(started_at)) "
+        "FROM (SELECT 1 AS n, started_at FROM leases WHERE %s "
         "UNION ALL SELECT 0, started_at FROM history WHERE %s)",
         condition,
         condition);

@@ -278,7 +278,7 @@ TEST(a_row_that_was_edited_by_hand_does_not_spread)
     from = store_free(from);
     from = open_store("from.db", "office", true);
     assert_int_equal(store_applied_index(from), 0);
-    assert_int_equal(file_count(dir, "from.db.damaged-"), 3);
+    assert_int_equal(file_count(dir, "from.db.damaged-"), 2); /* the file and its WAL */
 }
 
 int main(void)
