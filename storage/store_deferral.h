@@ -19,6 +19,12 @@ struct store;
  * is no: a reader may be waiting. */
 bool store_defers_commit(struct store *s);
 
+/* Returns whether the open transaction has a change by a person or a token, who waits for it. */
+bool store_has_operator_change(const struct store *s);
+
+/* Returns the index of the last log entry that readers of the database see. */
+uint64_t store_committed_index(const struct store *s);
+
 /* Returns the log index after which all applied entries are deferred renewals; UINT64_MAX if no
  * commit is deferred. */
 uint64_t store_deferred_after(const struct store *s);

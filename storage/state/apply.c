@@ -337,7 +337,7 @@ static int apply_commands(
         if (r != 0) {
             return decode_failed(index, r);
         }
-        deferral_note_command(&s->deferral, command.kind, index);
+        deferral_note_command(&s->deferral, &command, index);
         results[i] = (struct result){ .index = index, .at = a.now };
         r = apply_command(&a, &results[i]);
         if (r != 0) {

@@ -11,7 +11,8 @@
 
 void deferral_begin(struct store *s)
 {
-    s->deferral = (struct deferral){ .renewals_after = s->meta.applied_index,
+    s->deferral = (struct deferral){ .begun_after = s->meta.applied_index,
+                                     .renewals_after = s->meta.applied_index,
                                      .shown_time = s->meta.cluster_time };
     present_begin(&s->deferral.transaction, s->path);
 }
@@ -28,9 +29,12 @@ void deferral_note_change(struct deferral *d)
 }
 
 /* These commands can also make a real change, which is then noted with its row. */
-void deferral_note_command(struct deferral *d, enum command_kind kind, uint64_t index)
+void deferral_note_command(struct deferral *d, const struct command *c, uint64_t index)
 {
+    const enum command_kind kind = c->kind;
+
     d->has_command = true;
+    d->has_author = d->has_author || c->author.n > 0;
     if (kind == COMMAND_PUT_NODE || kind == COMMAND_TEND_HOLDS || kind == COMMAND_NAMES_DONE) {
         d->renewals_after = index;
     } else if (
@@ -81,6 +85,16 @@ bool store_defers_commit(struct store *s)
     }
     return d->has_command && !d->has_change && !hides_expiry && !d->transaction.is_awaited &&
            oplock_keep(&d->lock, s->path);
+}
+
+bool store_has_operator_change(const struct store *s)
+{
+    return s->in_transaction && s->deferral.has_author;
+}
+
+uint64_t store_committed_index(const struct store *s)
+{
+    return s->in_transaction ? s->deferral.begun_after : s->meta.applied_index;
 }
 
 uint64_t store_deferred_after(const struct store *s)

@@ -11,7 +11,9 @@
 struct deferral {
     bool has_command; /* otherwise the node has begun it for work of its own */
     bool has_change;  /* a real one */
+    bool has_author;  /* a change by a person or a token */
     unsigned n_rows;
+    uint64_t begun_after;      /* the last entry that readers see */
     uint64_t renewals_after;   /* see store_deferred_after() */
     struct instant shown_time; /* the cluster time that readers see */
     struct open_transaction transaction;
@@ -24,7 +26,7 @@ void deferral_begin(struct store *s);
 void deferral_end(struct deferral *d);
 
 void deferral_note_change(struct deferral *d); /* a real one */
-void deferral_note_command(struct deferral *d, enum command_kind kind, uint64_t index);
+void deferral_note_command(struct deferral *d, const struct command *c, uint64_t index);
 
 /* Notes that a lease's row gets the period @next at @now. @old is its former period if the row goes
  * on for the same client, and otherwise NULL. */

@@ -1,7 +1,10 @@
+#include "replication/replica_state.h"
+#include "storage/store_deferral.h"
 #include "support/cluster.h"
 #include "support/test.h"
 
-/* The confirmation by a majority that a node needs before it refuses a client, with real nodes. */
+/* The confirmation by a majority that a node needs before it refuses a client, and by all nodes
+ * before it responds to an operator, with real nodes. */
 
 struct asked {
     struct confirmation confirmation;
@@ -88,6 +91,48 @@ TEST(a_node_that_was_just_cut_off_is_not_sure_although_it_still_counts_on_the_ot
     assert_false(a.is_current);
 }
 
+static bool has_all_reports(struct cluster *c, void *data)
+{
+    struct replica_peer peers[MEMBERS_MAX];
+    const uint64_t index = *(const uint64_t *)data;
+
+    for (unsigned i = 0; i < CLUSTER_N; i++) {
+        for (unsigned k = 0, n = replica_peers(c->nodes[i].replica, peers); k < n; k++) {
+            if (peers[k].applied_index < index) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+TEST(every_node_commits_and_reports_the_change_of_an_operator_out_of_turn)
+{
+    const struct command block = {
+        .kind = COMMAND_BLOCK,
+        .author = bytes_of_text("ops"),
+        .block.subject = { BLOCK_HW_ADDRESS, bytes_of_text("laptop") },
+    };
+
+    assert_true(cluster_run_until(&cluster, 20000, cluster_is_known, NULL));
+    cluster_assert_equal(&cluster);
+    for (unsigned i = 0; i < CLUSTER_N; i++) { /* no regular commit or status message is due */
+        struct replica *r = cluster.nodes[i].replica;
+
+        r->status.timeout_ms = r->config.status_ms = 3600000;
+        r->commit_due = r->upkeep.status_due = instant_add_ms(replica_now(r), 3600000);
+        r->commit_not_before = r->commit_due;
+    }
+
+    struct result result = cluster_propose(&cluster, cluster_follower(&cluster), &block);
+
+    assert_int_equal(result.outcome, OUTCOME_DONE);
+    assert_true(cluster_run_until(&cluster, 20000, has_all_reports, &result.index));
+    for (unsigned i = 0; i < CLUSTER_N; i++) {
+        assert_true(store_committed_index(cluster.nodes[i].store) >= result.index);
+    }
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_formed, cluster_done)
 
 int main(void)
@@ -96,6 +141,7 @@ int main(void)
         CASE(what_was_committed_before_the_question_is_applied_at_the_answer),
         CASE(all_that_wait_are_answered_and_who_has_gone_is_not),
         CASE(a_node_that_was_just_cut_off_is_not_sure_although_it_still_counts_on_the_others),
+        CASE(every_node_commits_and_reports_the_change_of_an_operator_out_of_turn),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,7 +11,16 @@
 #include "server/manage/admin/common/feature_level.h"
 #include "server/manage/admin/common/node_hosts.h"
 #include "storage/db/present.h"
+#include "storage/store_deferral.h"
 #include "storage/store_tokens.h"
+
+enum {
+    CALL_POLL_MS = 2,
+    CALL_POLLS_MAX = 2000 / CALL_POLL_MS,   /* until this node has applied the entry */
+    CALL_POLLS_APPLIED = 60 / CALL_POLL_MS, /* then until SQLite has it; a tight disk delays that */
+    CALL_POLLS_SPREAD = 3000 / CALL_POLL_MS, /* then until the other reachable nodes have it */
+    CALL_REPEAT_POLLS = 250 / CALL_POLL_MS,  /* between two proposals of an item */
+};
 
 struct calls {
     pthread_mutex_t lock; /* guards everything up to `wake` and the shared fields of a call */
@@ -134,7 +143,7 @@ static void finish(struct calls *c, struct call *call)
 /*
  * Returns true once the change is committed to this node's database, so that the API client can
  * read its own write. A follower gets the result from the leader, possibly before it has applied
- * the entry; and the replica commits to SQLite a little later, together with the following entries.
+ * the entry.
  */
 static bool is_committed_locally(const struct calls *c, struct call *call)
 {
@@ -146,11 +155,7 @@ static bool is_committed_locally(const struct calls *c, struct call *call)
     if (store_applied_index(store) < call->result.index) {
         return false;
     }
-    if (call->n_polls_applied == 0) {
-        call->commits = store_work(store).commits;
-    }
-    /* A busy node is dirty again right after a commit, so count the commits too. */
-    return !store_is_dirty(store) || store_work(store).commits != call->commits ||
+    return store_committed_index(store) >= call->result.index ||
            (!store_is_deriving(store) && call->n_polls_applied++ >= CALL_POLLS_APPLIED);
 }
 
@@ -247,6 +252,12 @@ static void on_poll(uv_timer_t *timer)
     }
 }
 
+/* Polls in the next turn, by which time a single node has committed the change. */
+static void poll_soon(struct calls *c)
+{
+    (void)uv_timer_start(c->poll_timer, on_poll, 0, CALL_POLL_MS);
+}
+
 static void on_proposed(struct proposal *p, const struct result *result)
 {
     struct call *call = p->data;
@@ -254,7 +265,7 @@ static void on_proposed(struct proposal *p, const struct result *result)
     call->result = *result;
     call->is_unauthorized = result->outcome == OUTCOME_UNAUTHORIZED;
     call->has_result = true;
-    (void)uv_timer_start(call->queue->poll_timer, on_poll, CALL_POLL_MS, CALL_POLL_MS);
+    poll_soon(call->queue);
 }
 
 /* Called once for each item of a CALL_BULK; items that share a log entry complete together. */
@@ -272,8 +283,7 @@ static void on_item_proposed(struct proposal *p, const struct result *result)
     }
     if (call->n_unanswered == 0) {
         call->has_result = true;
-        (void)uv_timer_start(
-            call->queue->poll_timer, on_poll, call->is_prompt ? 0 : CALL_POLL_MS, CALL_POLL_MS);
+        poll_soon(call->queue);
     }
 }
 

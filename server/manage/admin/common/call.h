@@ -27,13 +27,7 @@ enum {
     CALL_WAIT_MS = 10000, /* default timeout of the HTTP thread */
     CALL_PING_WAIT_MS = 2000,
     CALL_PROPOSE_MS = 5000, /* timeout of a proposal */
-    CALL_POLL_MS = 10,
-    CALL_POLLS_MAX = 200, /* polls until this node has applied the entry */
-    /* further polls until SQLite has committed it; a busy node commits several times meanwhile */
-    CALL_POLLS_APPLIED = 6,
-    CALL_POLLS_SPREAD = 300, /* then until the other reachable nodes have applied it */
-    CALL_REPEAT_POLLS = 25,  /* between two proposals of an item that awaits the end of a hold */
-    CALL_REPEAT_MS = 7000,   /* and for how long it is repeated */
+    CALL_REPEAT_MS = 7000,  /* for how long an item that awaits the end of a hold is repeated */
     CALL_DETAIL_MAX = 400,
     CALLS_MAX = 64,
     CALL_ITEMS_MAX = 1024, /* below PROPOSALS_MAX, to leave capacity for DHCP clients */
@@ -117,7 +111,6 @@ struct call {
     bool has_result;          /* the proposal has completed */
     unsigned n_polls;         /* since the proposal completed */
     unsigned n_polls_applied; /* since this node applied the entry */
-    uint64_t commits;         /* SQLite commit count at the first of those polls */
     unsigned n_polls_spread;  /* since this node's database has the entry */
     bool is_done;
     unsigned n_references;
