@@ -19,7 +19,9 @@ static bool put_settings_is_valid(const void *record)
 {
     const struct put_settings_command *c = record;
 
-    return c->document.n + c->source.n + c->packed.n + c->changes.n <= PUT_SETTINGS_MAX &&
+    return c->document.n + c->source.n + c->packed.n + c->changes.n + c->packed_changes.n <=
+               PUT_SETTINGS_MAX &&
+           (c->changes.n == 0 || c->packed_changes.n == 0) &&
            changed_reservations_are_valid(c->changes);
 }
 
@@ -34,7 +36,8 @@ static bool put_reservations_is_valid(const void *record)
             }
         }
     }
-    return (c->n_items == 0) != (c->changes.n == 0) && changed_reservations_are_valid(c->changes);
+    return (c->n_items > 0) + (c->changes.n > 0) + (c->packed_changes.n > 0) == 1 &&
+           changed_reservations_are_valid(c->changes);
 }
 
 static bool add_reservations_is_valid(const void *record)

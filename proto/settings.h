@@ -30,7 +30,7 @@ enum {
     SETTINGS_TERMS_MAX = 4096, /* in one class or all together: bounds the cost per message */
     COMMENT_MAX = 255,
     TAGS_MAX = 255,
-    OTHER_MACS_MAX = 7,                /* of one reservation, in addition to the first */
+    OTHER_MACS_MAX = 15,               /* of one reservation, in addition to the first */
     RESERVATION_CLASSES_MAX = 255,     /* octets of the space-separated names */
     POOL_ADDRESSES_MAX = 1u << 24,     /* addresses in all pools of one subnet */
     SETTINGS_ADDRESSES_MAX = 1u << 26, /* of all pools: a bitmap of 8 MiB on every node */

@@ -280,18 +280,9 @@ int apply_put_reservations(const struct apply_context *a, struct result *result)
     return changes.n > 0 ? row_changes_apply(a, changes, result) : apply_items(a, result);
 }
 
-static int apply_command(const struct apply_context *a, struct result *result)
+/* @is_first: the command is no repetition. */
+static int apply_admitted(const struct apply_context *a, bool is_first, struct result *result)
 {
-    bool is_first = false;
-    int r = state_admit(a->s, a->c, &is_first);
-
-    if (r == ORIGINS_FULL) {
-        result->outcome = OUTCOME_CONFLICT;
-        return 0;
-    }
-    if (r != 0) {
-        return r;
-    }
     if (!is_first) {
         answer_repeated(a, result);
         return 0;
@@ -305,6 +296,41 @@ static int apply_command(const struct apply_context *a, struct result *result)
         return 0;
     }
     return apply_audited(a, dispatch, result);
+}
+
+static int apply_with_packed_changes(
+    const struct apply_context *a, bool is_first, struct result *result)
+{
+    struct command whole = *a->c;
+    struct apply_context of_whole = *a;
+    uint8_t *memory = NULL;
+    int r = packed_open_changes(&whole, &memory);
+
+    of_whole.c = &whole;
+    if (r == 0) {
+        r = apply_admitted(&of_whole, is_first, result);
+    } else if (r == PACKED_MALFORMED) {
+        result->outcome = OUTCOME_INVALID;
+        r = 0;
+    }
+    free(memory);
+    return r;
+}
+
+static int apply_command(const struct apply_context *a, struct result *result)
+{
+    bool is_first = false;
+    int r = state_admit(a->s, a->c, &is_first);
+
+    if (r == ORIGINS_FULL) {
+        result->outcome = OUTCOME_CONFLICT;
+        return 0;
+    }
+    if (r != 0) {
+        return r;
+    }
+    return packed_changes_of(a->c).n > 0 ? apply_with_packed_changes(a, is_first, result)
+                                         : apply_admitted(a, is_first, result);
 }
 
 /* Only this program writes the log, so an undecodable entry is corrupt or from a newer version. */

@@ -3,6 +3,7 @@
 #include "base/own.h"
 #include "proto/reservation_changes.h"
 #include "proto/settings_codec.h"
+#include "storage/settings/packed.h"
 #include "support/named_store.h"
 #include "support/test.h"
 
@@ -238,6 +239,39 @@ TEST(rows_move_with_their_subnet_or_nothing_does)
     assert_int_equal(apply(named_bind(1, RENUMBERED + 11, NULL)), OUTCOME_DONE);
 }
 
+/* Returns @c with its changes compressed. */
+static struct command packed(struct command c)
+{
+    const bool has_settings = c.kind == COMMAND_PUT_SETTINGS;
+    struct bytes *plain = has_settings ? &c.put_settings.changes : &c.put_reservations.changes;
+    struct bytes *made =
+        has_settings ? &c.put_settings.packed_changes : &c.put_reservations.packed_changes;
+
+    assert_int_equal(packed_make_changes(*plain, &arena, made), 0);
+    *plain = bytes_of(NULL, 0);
+    assert_int_equal(command_level(&c), LEVEL_OF_PACKED_CHANGES);
+    return c;
+}
+
+TEST(compressed_changes_are_applied_whole_or_not_at_all)
+{
+    begin();
+    change(3, 0);
+
+    struct command c = packed(of_rows());
+
+    c.put_reservations.packed_changes.n--;
+    assert_int_equal(apply(c), OUTCOME_INVALID);
+    writer_u8(&changes, 0xff);
+    assert_int_equal(apply(packed(of_rows())), OUTCOME_INVALID);
+    c.put_reservations.packed_changes.n++;
+    assert_int_equal(apply(c), OUTCOME_DONE);
+    change(1, RENUMBERED + 11);
+    change(2, RENUMBERED + 12);
+    assert_int_equal(apply(packed(of_renumbering())), OUTCOME_DONE);
+    assert_string_equal(reserved(), "h1 10.3.0.11;h2 10.3.0.12");
+}
+
 static int set_up_at_7(void **state)
 {
     (void)state;
@@ -283,6 +317,7 @@ int main(void)
         CASE(one_that_is_refused_leaves_nothing_of_the_others),
         CASE(an_import_has_one_event_for_what_it_adds),
         CASE(rows_move_with_their_subnet_or_nothing_does),
+        CASE(compressed_changes_are_applied_whole_or_not_at_all),
         cmocka_unit_test_setup_teardown(
             a_cluster_with_older_nodes_refuses_it, set_up_at_7, named_tear_down),
         cmocka_unit_test(a_malformed_list_is_outside_the_limits),

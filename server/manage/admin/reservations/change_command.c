@@ -50,8 +50,8 @@ static void split(const struct encoder *e)
     }
 }
 
-/* Returns whether all fit. If @refuses, the rest is refused. */
-static bool as_additions(const struct encoder *e, bool refuses)
+/* Returns whether all fit. */
+static bool as_additions(const struct encoder *e)
 {
     uint8_t *buffer = arena_alloc(&e->call->arena, ADD_RESERVATIONS_ENCODED_MAX);
     struct writer rows = writer_of(buffer, buffer == NULL ? 0 : ADD_RESERVATIONS_ENCODED_MAX);
@@ -66,10 +66,6 @@ static bool as_additions(const struct encoder *e, bool refuses)
         }
         d->asked.new_id = d->change.id = id++;
         added_reservation_write(&rows, d->change.value);
-        if (rows.overrun && refuses) {
-            draft_refuse(
-                d, OUTCOME_LIMITED, "one import takes 1 MiB of new reservations; split the file");
-        }
     }
     e->call->command = (struct command){
         .kind = COMMAND_ADD_RESERVATIONS,
@@ -114,17 +110,27 @@ static struct bytes list_changes(const struct encoder *e, bool has_edits, bool i
     return writer_done(&out);
 }
 
+/* What is tried in turn until the changes fit beside the settings. Their versions keep each former
+ * value too, so the edits are listed for the audit log only where that is possible. */
+enum listing { WITH_EDITS, ROWS_ONLY, ROWS_PACKED, LISTINGS };
+
 static int as_settings(
-    const struct encoder *e, struct put_settings_command p, bool has_edits, bool is_import)
+    const struct encoder *e, struct put_settings_command p, enum listing listing, bool is_import)
 {
-    struct bytes *const parts[] = { &p.document, &p.source, &p.packed, &p.comment };
+    struct bytes *const parts[] = { &p.document, &p.source, &p.packed, &p.comment, &p.file };
+    const struct bytes changes = list_changes(e, listing == WITH_EDITS, is_import);
     uint8_t *packed = NULL;
+    int r = 0;
 
     p.author = e->author;
-    p.changes = list_changes(e, has_edits, is_import);
-
-    const int r = packed_make(&p, &packed);
-
+    if (listing == ROWS_PACKED) {
+        r = packed_make_changes(changes, &e->call->arena, &p.packed_changes);
+    } else {
+        p.changes = changes;
+    }
+    if (r == 0) {
+        r = packed_make(&p, &packed);
+    }
     for (unsigned i = 0; r == 0 && i < ARRAY_LENGTH(parts); i++) {
         *parts[i] = arena_copy(&e->call->arena, *parts[i]);
     }
@@ -134,19 +140,30 @@ static int as_settings(
     return r;
 }
 
-/* Returns false if the rows do not fit into one command. */
-static bool as_rows(const struct encoder *e, const struct change_set *set)
+/* Returns 0, ERR_NOMEM or PACKED_TOO_LARGE. */
+static int as_rows(const struct encoder *e, const struct change_set *set)
 {
-    if (set->is_import && e->n_new == e->n && e->n <= ADD_RESERVATIONS_MAX) {
-        return as_additions(e, !set->may_split);
+    struct command *c = &e->call->command;
+
+    if (set->is_import && e->n_new == e->n && e->n <= ADD_RESERVATIONS_MAX && as_additions(e)) {
+        return 0;
     }
     if (e->n == 1 && e->n_new + e->n_removed == 1) {
-        e->call->command = single_command(e, e->last);
-        return true;
+        *c = single_command(e, e->last);
+        return 0;
     }
-    e->call->command.kind = COMMAND_PUT_RESERVATIONS;
-    e->call->command.put_reservations.changes = list_changes(e, false, set->is_import);
-    return e->call->command.put_reservations.changes.n <= PUT_SETTINGS_MAX;
+    *c = (struct command){ .kind = COMMAND_PUT_RESERVATIONS };
+
+    const struct bytes changes = list_changes(e, false, set->is_import);
+
+    if (changes.n <= PUT_SETTINGS_MAX) {
+        c->put_reservations.changes = changes;
+    } else if (set->may_split) {
+        split(e);
+    } else {
+        return packed_make_changes(changes, &e->call->arena, &c->put_reservations.packed_changes);
+    }
+    return 0;
 }
 
 /* On the loop thread. A dry run ends after it. */
@@ -190,17 +207,10 @@ int change_command_make(
             e.n_removed += d->change.value.encoded.n == 0;
         }
     }
-    if (settings != NULL) {
-        /* Their versions keep each former value too, so the edits are listed for the audit log only
-         * where that is possible. */
-        r = as_settings(&e, *settings, true, set->is_import);
-        r = r == PACKED_TOO_LARGE ? as_settings(&e, *settings, false, set->is_import) : r;
-    } else if (as_rows(&e, set)) {
-        /* it is one command */
-    } else if (set->may_split) {
-        split(&e);
-    } else {
-        r = PACKED_TOO_LARGE;
+    r = settings == NULL ? as_rows(&e, set) : PACKED_TOO_LARGE;
+    for (enum listing l = WITH_EDITS; settings != NULL && r == PACKED_TOO_LARGE && l < LISTINGS;
+         l++) {
+        r = as_settings(&e, *settings, l, set->is_import);
     }
     *version = set->settings_version;
     call->kind = set->is_dry_run ? CALL_READ : call->kind;

@@ -544,7 +544,11 @@ static json_t *propose(struct run *r)
     if (!report(r)) {
         result = json_object();
     } else if (rv == PACKED_TOO_LARGE) {
-        refuse(r->answer, OUTCOME_LIMITED, "one change takes 1 MiB; make several smaller ones", 0);
+        refuse(
+            r->answer,
+            OUTCOME_LIMITED,
+            "one change takes 1 MiB after compression; make several smaller ones",
+            0);
     } else if (rv == 0 && !r->set->arena->is_exhausted) {
         call = handler_call(&r->request, call, CALL_WAIT_MS, r->answer);
         result = call == NULL ? NULL : conclude(r, call);
