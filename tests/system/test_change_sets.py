@@ -150,7 +150,8 @@ def test_a_key_that_would_change_its_meaning_is_written_anew(node):
     assert ask(node, "PUT", "/v1/settings?force=yes", named)[0] == 200
     before = ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"]
     edit(node, "set", "192.168.77.9", "--address6", "::9")
-    assert ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"] == {**before, "address6": ["::9"]}
+    assert ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"] == {
+        **before, "address6": ["::9"], "options": {"option-119": ["print.example"]}}
 
 
 def test_a_refusal_names_its_cause_and_changes_nothing(lab, node):
@@ -256,7 +257,7 @@ def test_make_static_keeps_what_the_client_has(lab, node):
     assert status == 200 and [r["before"] and r["before"]["hostname"] for r in done["reservations"]] == ["tv", None], done
     assert source(node) == SETTINGS.replace("hostname: tv}\n", f"hostname: tv, address: {tv}}}\n")
     made = ask(node, "GET", "/v1/reservations/" + done["reservations"][1]["id"])[1]["reservation"]
-    assert (made["address"], made["hostname"], made["options"]) == (guest, "guest", {"option-42": "0x0a00007b"})
+    assert (made["address"], made["hostname"], made["options"]) == (guest, "guest", {"ntp-servers": ["10.0.0.123"]})
     assert ask(node, "GET", "/v1/reservations/" + done["reservations"][0]["id"])[1]["address"] == tv
     do(node, "reservation", "remove", guest)
 

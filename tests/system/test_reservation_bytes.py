@@ -105,7 +105,7 @@ def test_an_option_is_changed_and_removed_by_its_name(node):
     do(node, "reservation", "add", "10.9.0.1", "--hw-address", "02:00:00:00:00:01", "--address6", "::1:1",
        "--option", "routers=10.9.0.2", "--option", "sol-max-rt=1m")
     do(node, "reservation", "set", "10.9.0.1", "--option", "routers=10.9.0.3", "--option", "sol-max-rt=2m")
-    assert options() == ({"option-3": "0x0a090003"}, {"option-82": "0x00000078"})
+    assert options() == ({"routers": ["10.9.0.3"]}, {"sol-max-rt": 120})
     do(node, "reservation", "set", "10.9.0.1", "--option", "routers=", "--option", "sol-max-rt=")
     assert options() == (None, None)
 
@@ -114,7 +114,7 @@ def test_those_of_the_settings_are_shown_as_they_are(node):
     shown = [ask(node, "GET", f"/v1/reservations/{name}")["reservation"]
              for (name,) in query(node, "select distinct id from reservations order by address, interface_id")]
     assert shown == [
-        {"subnet": "192.168.77.0/24", "circuit-id": "0x30783431", "options": {"option-3": {"send": "no"}}},
+        {"subnet": "192.168.77.0/24", "circuit-id": "0x30783431", "options": {"routers": {"send": False}}},
         {"network": "lan", "interface-id": "0x30783431", "address6": ["::9"]},
         {"address": "192.168.77.9", "hw-address": ["02:00:00:00:ff:01", "02:00:00:00:ff:02"], "hw-type": 1,
          "boot-file": "büro.efi"}]

@@ -77,7 +77,7 @@ def test_a_command_reserves_an_address_and_a_prefix(lab, cable):
     node.ctl("reservation", "set", "2001:db8:8000:700::/56", "--hostname", "router")
     line = r"2001:db8:77::111 fd77::111 2001:db8:8000:700::/56 .* router"
     assert wait_for(lambda: re.search(line, node.ctl("reservation", "list")))
-    assert "option-23" in ask(lab, "GET", "/v1/reservations/fd77::111")["reservation"]["options"]
+    assert "dns-servers" in ask(lab, "GET", "/v1/reservations/fd77::111")["reservation"]["options"]
     reply = client.obtain(ia_na(1), ia_pd(1))
     assert (sorted(reply.addresses), reply.prefixes) == (["2001:db8:77::111", "fd77::111"], ["2001:db8:8000:700::/56"])
     node.ctl("reservation", "set", "fd77::111", "--address", "192.168.77.11")

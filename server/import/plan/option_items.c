@@ -4,6 +4,7 @@
 
 #include "base/reader.h"
 #include "base/utf8.h"
+#include "server/import/option_json.h"
 
 enum { NAMES_MAX = 256 }; /* maximum length of a domain name */
 
@@ -215,4 +216,38 @@ const char *option_items_joined(struct plan *p, const struct option_spec *spec, 
         joined = plan_text(p, "%s, %s", joined, items[i]);
     }
     return joined;
+}
+
+static json_t *item_of(enum option_type type, const char *item)
+{
+    const bool is_word = type == OPTION_TYPE_TEXT || type == OPTION_TYPE_DOMAIN ||
+                         type == OPTION_TYPE_DOMAIN_LIST || type == OPTION_TYPE_DOMAIN_SEARCH;
+    /* Of the other items, only numbers and booleans are valid JSON. */
+    json_t *literal = is_word ? NULL : json_loads(item, JSON_DECODE_ANY, NULL);
+
+    return literal != NULL ? literal : json_string(item);
+}
+
+json_t *option_json(const struct option_spec *spec, struct bytes value)
+{
+    CLEANUP(plan_freep) struct plan *p = NULL;
+    const char *items[PLAN_ITEMS_MAX];
+    const unsigned n = plan_new(&p) == 0 ? option_items(p, spec, value, items) : 0;
+
+    if (n == 0 || p->arena.is_exhausted || strncmp(items[0], "0x", 2) == 0) {
+        return NULL;
+    }
+    if (!option_type_is_list(spec->type)) {
+        return item_of(spec->type, items[0]);
+    }
+
+    json_t *list = json_array();
+
+    for (unsigned i = 0; i < n; i++) {
+        if (json_array_append_new(list, item_of(spec->type, items[i])) != 0) {
+            json_decref(list);
+            return NULL;
+        }
+    }
+    return list;
 }

@@ -21,7 +21,7 @@ add_library(api_formats STATIC
   reservations/reservation_match.c
   reservations/reservation_merge.c
   sql/sql_process_child.c)
-target_link_libraries(api_formats PUBLIC json PRIVATE flags codec config dhcp6 identifier PkgConfig::JANSSON)
+target_link_libraries(api_formats PUBLIC json PRIVATE flags codec config dhcp6 identifier import PkgConfig::JANSSON)
 
 # Parsers for the values in URL paths, which the command line also uses.
 add_library(path_values STATIC reservations/block_value.c leases/address.c)

@@ -7,7 +7,8 @@ import { field } from "./tell.js";
 
 /**
  * @typedef {Record<string, any>} Words a reservation in the form of network.yaml
- * @typedef {string | {value?: string, force?: string, send?: string}} Option its value is in hex
+ * @typedef {string | string[]} Value addresses; in a row of the view, they are in hex
+ * @typedef {Value | {value?: Value, force?: boolean, send?: boolean}} Option
  */
 
 const FIELDS = {
@@ -22,6 +23,8 @@ const OWN = [
   { key: "option-3", name: "routers", title: "Gateway", none: "No gateway" },
   { key: "option-6", name: "domain-name-servers", title: "DNS servers", none: "No DNS servers" },
 ];
+/** @type {(options: Record<string, Option>, own: {key: string, name: string}) => Option} */
+const find = (options, { key, name }) => options[name] ?? options[key];
 const PLACES = ["address", "address6", "prefixes"];
 
 /** @param {string} text */
@@ -35,8 +38,10 @@ const textOf = (value) => [value ?? []].flat().join(", ");
  * @returns {string}
  */
 function addressesOf(option) {
-  const hex = (typeof option === "string" ? option : option?.value) ?? "";
-  return textOf(hex.slice(2).match(/.{8}/g)?.map((one) => toText(parseInt(one, 16))));
+  const isValue = typeof option === "string" || Array.isArray(option);
+  const value = (isValue ? option : option?.value) ?? [];
+  return textOf(Array.isArray(value) ? value
+    : value.slice(2).match(/.{8}/g)?.map((one) => toText(parseInt(one, 16))));
 }
 
 /** @param {Words} words */
@@ -70,11 +75,12 @@ const instead = (label, name, checked, others) => field(label, {
 
 /** @type {(words: Words, isOpen: boolean) => HTMLElement} */
 function ownFields({ options = {} }, isOpen) {
-  return h("details", { class: "own", open: isOpen || OWN.some(({ key }) => key in options) },
+  return h("details", { class: "own", open: isOpen || OWN.some((own) => find(options, own)) },
     h("summary", {}, "Its own gateway and DNS servers"),
     OWN.map(({ key, name, title, none }) => {
-      const value = addressesOf(options[key]);
-      const isNone = key in options && !value;
+      const option = find(options, { key, name });
+      const value = addressesOf(option);
+      const isNone = Boolean(option) && !value;
       return [
         field(title, { name, value, disabled: isNone, placeholder: "as in its network" }),
         instead(none, `no-${name}`, isNone, [name]),
@@ -106,12 +112,14 @@ function optionsOf({ options: before = {} }, values) {
   const options = { ...before };
   for (const { key, name } of OWN.filter((own) => own.name in values)) {
     const value = itemsOf(values[name]);
-    if (values[`no-${name}`]) {
-      options[key] = { send: "no" };
-    } else if (textOf(value) !== addressesOf(before[key]) || value.length === 0) {
+    const former = find(before, { key, name });
+    const isWithheld = values[`no-${name}`];
+    if (isWithheld || textOf(value) !== addressesOf(former) || value.length === 0) {
       delete options[key];
-      const option = before[key]?.force ? { force: "yes", value } : value;
-      Object.assign(options, value.length > 0 && { [name]: option });
+      delete options[name];
+      const option = Object(former).force ? { force: true, value } : value;
+      Object.assign(options, isWithheld ? { [name]: { send: false } }
+        : value.length > 0 && { [name]: option });
     }
   }
   return options;

@@ -165,6 +165,18 @@ TEST(an_edit_of_one_field_leaves_all_others_as_they_are)
     }
 }
 
+TEST(a_search_list_of_ipv4_does_not_become_one_of_ipv6)
+{
+    const struct option_value search = { .code = 119, .value = bytes_of("\1a\0", 3) };
+    const struct single_reservation r = {
+        .value = { .is_global = true, .client_id = bytes_of_text("id"), .options = { 1, &search } }
+    };
+    json_t *words = reservation_to_json(&r);
+
+    assert_read_as(words, &r);
+    json_decref(words);
+}
+
 static char *export_of(const struct single_reservation *r)
 {
     struct single_reservation placed = *r;
@@ -231,6 +243,7 @@ TEST(no_cell_of_the_export_is_a_formula)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_search_list_of_ipv4_does_not_become_one_of_ipv6),
         cmocka_unit_test(an_edit_of_one_field_leaves_all_others_as_they_are),
         cmocka_unit_test(the_import_of_an_export_as_csv_is_the_same_reservation),
         cmocka_unit_test(no_cell_of_the_export_is_a_formula),

@@ -54,6 +54,32 @@ static void find(const struct store *store, struct drafts *drafts, struct draft 
     }
 }
 
+/* Turns the addition @d into a change of an identical reservation, if there is one. */
+static void find_twin(struct arena *arena, const struct network_map *map, struct draft *d)
+{
+    struct operator_reservation row = { .subnet_id = d->change.value.subnet_id };
+    struct bytes encoded;
+
+    if (reservation_decode(d->change.value.encoded, arena, &row.value) != 0) {
+        return; /* the trial says so */
+    }
+
+    struct placed_reservation p = reservation_find_like(map, &row);
+
+    if (p.value == NULL) {
+        return;
+    }
+    p = p.row != NULL ? p : reservation_place_in_settings(map, p.value);
+
+    const struct single_reservation like = reservation_single(&p);
+
+    if (reservation_encode(&like.value, arena, &encoded) == 0 &&
+        bytes_equal(encoded, d->change.value.encoded)) {
+        d->change.id = d->asked.name.id = reservation_view_id(&p);
+        d->is_new = false;
+    }
+}
+
 static bool look_up(struct call *call, const struct admin_sources *sources)
 {
     const struct network_map *map = store_map(sources->store);
@@ -63,6 +89,9 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     for (struct draft *d = drafts->at; d < drafts->at + drafts->n; d++) {
         if (d->needs_network) {
             add_network(&call->arena, map, d);
+        }
+        if (d->asked.may_exist && !d->is_skipped) {
+            find_twin(&call->arena, map, d);
         }
         if (!d->is_new) {
             find(sources->store, drafts, d);

@@ -23,6 +23,7 @@ struct reservation_change {
     const struct single_reservation *value; /* NULL: remove it */
     unsigned line;                          /* in a file, for messages; or 0 */
     bool may_add;                           /* under name.id, if no row has that */
+    bool may_exist;                         /* an addition is no change if it is there already */
     bool is_old_device_gone;                /* its leases will be released, so they need no note */
 
     /* Results. A change that is refused already is left out, so the others can be run again. */

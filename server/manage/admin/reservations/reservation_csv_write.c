@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "proto/dhcp/option.h"
 #include "proto/identifier.h"
 #include "server/manage/admin/reservations/csv_write.h"
 #include "server/manage/admin/reservations/reservation_csv.h"
@@ -91,36 +90,9 @@ void reservation_csv_write_header(FILE *to)
     (void)fputc('\n', to);
 }
 
-/* Returns the options @in_hex of @list with those by name that people can edit so. */
-static json_t *name_options(const json_t *in_hex, struct option_list list)
-{
-    json_t *options = json_object();
-    char key[sizeof "option-65535"];
-
-    for (unsigned i = 0; i < list.n; i++) {
-        json_t *addresses = reservation_option_addresses(&list.at[i]);
-
-        (void)snprintf(key, sizeof key, "option-%u", list.at[i].code);
-        if (json_object_set_new(
-                options,
-                addresses == NULL ? key : option_spec(list.at[i].code)->name,
-                addresses == NULL ? json_incref(json_object_get(in_hex, key)) : addresses) != 0) {
-            json_decref(options);
-            return NULL;
-        }
-    }
-    return options;
-}
-
 bool reservation_csv_write(FILE *to, const struct single_reservation *r, bool is_for_spreadsheet)
 {
     json_t *cells = reservation_csv_cells(r);
-    const json_t *options = json_object_get(cells, "options");
-
-    if (is_for_spreadsheet && options != NULL) { /* without memory, they stay in hex */
-        (void)json_object_set_new(cells, "options", name_options(options, r->value.options));
-    }
-
     const bool is_written = cells != NULL && write_row(to, cells, is_for_spreadsheet);
 
     json_decref(cells);

@@ -6,24 +6,6 @@
 
 /* Finds the networks of an import's rows on the loop thread, and those that are there already. */
 
-/* Returns the existing reservation of the same client in the same scope, or NULL. */
-static const struct reservation *find_like(
-    const struct network_map *map, const struct operator_reservation *row)
-{
-    const struct reservation *r = &row->value;
-    const struct subnet *subnet = operator_reservation_subnet(map, row);
-    const struct client_identity client = r->network.n > 0 ? client_identity6_of_reservation(r, 0)
-                                                           : client_identity_of_reservation(r);
-
-    if (r->network.n > 0) {
-        const struct network *network = operator_reservation_network(map, row);
-
-        return network == NULL ? NULL : network6_reservation_like(map, network, &client, NULL);
-    }
-    return subnet == NULL && !r->is_global ? NULL
-                                           : network_map_reservation_like(map, subnet, &client);
-}
-
 /* Returns true if @r has a value that @like lacks. The files of other servers cannot say all of a
  * reservation, so what @r leaves out is no difference. */
 static bool differs(const struct reservation *like, const struct reservation *r)
@@ -47,24 +29,11 @@ static bool is_there(
     const struct network_map *map, const struct operator_reservation *row, struct call_item *item)
 {
     const struct reservation *r = &row->value;
-    const struct reservation *like = find_like(map, row);
-    const struct reservation_table *added = operator_reservations(map);
+    const struct placed_reservation found = reservation_find_like(map, row);
+    const struct reservation *like = found.value;
 
-    if (like == NULL) {
-        return false;
-    }
-
-    const struct client_identity client = client_identity_of_reservation(like);
-    const struct operator_reservation *kept =
-        r->network.n > 0 ? reservation_table_row6(added, like)
-                         : reservation_table_of_client(
-                               added,
-                               reservation_scope(operator_reservation_subnet(map, row)),
-                               &client,
-                               client_identity_set(&client));
-
-    if (kept != NULL) {
-        return bytes_equal(kept->encoded, row->encoded);
+    if (like == NULL || found.row != NULL) {
+        return like != NULL && bytes_equal(found.row->encoded, row->encoded);
     }
     if (!ip4_equal(like->address, r->address) ||
         (reservation_has_ipv6(r) && !reservation6_gives_the_same(like, r))) {

@@ -12,7 +12,10 @@
 #include "proto/dhcp6/option.h"
 #include "proto/identifier.h"
 #include "proto/settings_codec.h"
+#include "server/config/settings_options.h"
 #include "server/config/values.h"
+#include "server/import/option_json.h"
+#include "storage/settings/client_identity.h"
 
 /* --- writing --- */
 
@@ -20,6 +23,7 @@
 struct fields {
     json_t *object;
     bool has_failed;
+    bool is_literal; /* options are written by code and in hex */
 };
 
 static void set(struct fields *w, const char *key, json_t *value_take)
@@ -41,24 +45,6 @@ json_t *reservation_hex_json(const char *prefix, struct bytes octets)
 
     free(hex);
     return json;
-}
-
-json_t *reservation_option_addresses(const struct option_value *o)
-{
-    const struct option_spec *spec = option_spec(o->code);
-    char text[IP4_TEXT_MAX];
-
-    if (spec == NULL || spec->type != OPTION_TYPE_IP4_LIST || o->forced || o->value.n == 0 ||
-        o->value.n % sizeof(uint32_t) != 0) {
-        return NULL;
-    }
-
-    json_t *list = json_array();
-
-    for (struct reader in = reader_of(o->value); in.rest.n > 0;) {
-        (void)json_array_append_new(list, json_string(ip4_format(ip4_of(reader_u32(&in)), text)));
-    }
-    return list;
 }
 
 static json_t *identifier_of(enum identifier_kind kind, struct bytes value)
@@ -185,19 +171,36 @@ static json_t *octets_of(struct fields *w, const struct option_value *o, bool is
     return items;
 }
 
-/* Writes each option by code and in hex, which is lossless for any type. */
-static void set_options(struct fields *w, const char *key, struct option_list list, bool is_ipv6)
+/* Returns false if the name of @spec would also set the option of DHCPv6, which @r lacks. */
+static bool is_unambiguous(const struct reservation *r, const struct option_spec *spec)
 {
+    return spec != option_spec(OPTION_DOMAIN_SEARCH) ||
+           !(r->is_global || reservation_has_ipv6(r)) ||
+           settings_option_in(r->options6, OPTION6_DOMAIN_SEARCH) != NULL;
+}
+
+/* Writes each option by name and as text, or else by code and in hex, which fits any type. */
+static void set_options(
+    struct fields *w, const char *key, const struct reservation *r, bool is_ipv6)
+{
+    const struct option_list list = is_ipv6 ? r->options6 : r->options;
     struct fields options = { .object = list.n == 0 ? NULL : json_object() };
-    char name[sizeof "option-65535"];
+    char code[sizeof "option-65535"];
 
     for (const struct option_value *o = list.at; list.n > 0 && o < list.at + list.n; o++) {
-        json_t *value = o->withheld ? json_pack("{s:s}", "send", "no") : octets_of(w, o, is_ipv6);
+        const struct option_spec *spec = w->is_literal ? NULL
+                                         : is_ipv6     ? option6_spec(o->code)
+                                                       : option_spec(o->code);
+        json_t *value = o->withheld    ? json_pack("{s:b}", "send", false)
+                        : spec != NULL ? option_json(spec, o->value)
+                                       : NULL;
+        const bool has_name = spec != NULL && value != NULL && is_unambiguous(r, spec);
 
-        (void)snprintf(name, sizeof name, "option-%u", o->code);
+        value = value != NULL ? value : octets_of(w, o, is_ipv6);
+        (void)snprintf(code, sizeof code, "option-%u", o->code);
         set(&options,
-            name,
-            o->forced ? json_pack("{s:s, s:o}", "force", "yes", "value", value) : value);
+            has_name ? spec->name : code,
+            o->forced ? json_pack("{s:b, s:o}", "force", true, "value", value) : value);
     }
     if (list.n > 0) {
         w->has_failed = w->has_failed || options.has_failed;
@@ -205,10 +208,10 @@ static void set_options(struct fields *w, const char *key, struct option_list li
     }
 }
 
-json_t *reservation_to_json(const struct single_reservation *single)
+static json_t *to_json(const struct single_reservation *single, bool is_literal)
 {
     const struct reservation *r = &single->value;
-    struct fields w = { .object = json_object() };
+    struct fields w = { .object = json_object(), .is_literal = is_literal };
     char subnet[IP4_PREFIX_TEXT_MAX];
 
     set_address(&w, "address", r->address);
@@ -224,8 +227,8 @@ json_t *reservation_to_json(const struct single_reservation *single)
     set_address(&w, "next-server", r->boot.next_server);
     set_text(&w, "boot-file", r->boot.file);
     set_text(&w, "server-name", r->boot.server_name);
-    set_options(&w, "options", r->options, false);
-    set_options(&w, single->is_ipv6_alone ? "options" : "options6", r->options6, true);
+    set_options(&w, "options", r, false);
+    set_options(&w, single->is_ipv6_alone ? "options" : "options6", r, true);
     set_names(&w, "tags", r->tags);
     set_names(&w, "classes", r->classes);
     set_comment(&w, r->comment);
@@ -234,6 +237,16 @@ json_t *reservation_to_json(const struct single_reservation *single)
         return NULL;
     }
     return w.object;
+}
+
+json_t *reservation_to_json(const struct single_reservation *single)
+{
+    return to_json(single, false);
+}
+
+json_t *reservation_to_literal_json(const struct single_reservation *single)
+{
+    return to_json(single, true);
 }
 
 /* --- reading --- */

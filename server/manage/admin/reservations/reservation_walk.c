@@ -172,6 +172,35 @@ struct placed_reservation reservation_place_in_settings(
     return p;
 }
 
+struct placed_reservation reservation_find_like(
+    const struct network_map *map, const struct operator_reservation *row)
+{
+    const struct reservation *r = &row->value;
+    const struct network *network = operator_reservation_network(map, row);
+    const struct subnet *subnet = operator_reservation_subnet(map, row);
+    const struct reservation_table *added = operator_reservations(map);
+    const struct reservation *like = NULL;
+    const struct operator_reservation *kept = NULL;
+
+    if (r->network.n > 0 && network != NULL) {
+        const struct client_identity client = client_identity6_of_reservation(r, 0);
+
+        like = network6_reservation_like(map, network, &client, NULL);
+        kept = like == NULL ? NULL : reservation_table_row6(added, like);
+    } else if (r->network.n == 0 && (subnet != NULL || r->is_global)) {
+        struct client_identity client = client_identity_of_reservation(r);
+
+        like = network_map_reservation_like(map, subnet, &client);
+        if (like != NULL) {
+            client = client_identity_of_reservation(like);
+            kept = reservation_table_of_client(
+                added, reservation_scope(subnet), &client, client_identity_set(&client));
+        }
+    }
+    return kept != NULL ? reservation_place(map, kept)
+                        : (struct placed_reservation){ .value = like };
+}
+
 /* Finds the reservation of exactly this address or prefix. */
 static const struct reservation *find_v6(const struct network_map *map, struct prefix6 v6)
 {

@@ -63,6 +63,11 @@ struct placed_reservation reservation_place_in_settings(
 struct placed_reservation reservation_find(
     const struct network_map *map, const struct reservation_name *name);
 
+/* Returns the reservation of the client of @row in the same scope; else one without a value. One of
+ * the settings lacks its place: see reservation_place_in_settings(). */
+struct placed_reservation reservation_find_like(
+    const struct network_map *map, const struct operator_reservation *row);
+
 /* Sets the network of the IPv6-only reservation @r, unless it has one. The name is copied into
  * @arena. Returns NULL, or an error message. */
 const char *reservation_find_network(

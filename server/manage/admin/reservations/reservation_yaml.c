@@ -1,11 +1,9 @@
 #include "server/manage/admin/reservations/reservation_yaml.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "proto/dhcp/message.h"
-#include "proto/dhcp/option.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/services/json/as_yaml.h"
 #include "storage/settings/client_identity.h"
@@ -33,42 +31,15 @@ static char *line_of(json_t *value)
     return line;
 }
 
-/* Returns @o as people write it, or NULL if it has to stay in hex. */
-static json_t *readable_option(const struct option_value *o, const struct option_spec *spec)
-{
-    if (spec == NULL || option_by_name(spec->name) != spec || o->forced) {
-        return NULL;
-    }
-    return o->withheld ? json_pack("{s:b}", "send", false) : reservation_option_addresses(o);
-}
-
-/* A name could also mean the option of DHCPv6, so a reservation for both families keeps codes. */
-static void name_options(json_t *options, const struct reservation *r)
-{
-    for (unsigned i = 0; !reservation_has_ipv6(r) && i < r->options.n; i++) {
-        const struct option_spec *spec = option_spec(r->options.at[i].code);
-        json_t *readable = readable_option(&r->options.at[i], spec);
-        char key[sizeof "option-65535"];
-
-        (void)snprintf(key, sizeof key, "option-%u", r->options.at[i].code);
-        if (readable != NULL && json_object_set_new(options, spec->name, readable) == 0) {
-            (void)json_object_del(options, key);
-        }
-    }
-}
-
 /* Returns the keys that @r has in its list, or NULL when out of memory. */
 static json_t *keys_of(const struct single_reservation *r, bool is_literal)
 {
-    json_t *keys = reservation_to_json(r);
+    json_t *keys = is_literal ? reservation_to_literal_json(r) : reservation_to_json(r);
 
     (void)json_object_del(keys, "subnet");
     (void)json_object_del(keys, "network");
     if (r->value.hw_type == HARDWARE_ETHERNET) {
         (void)json_object_del(keys, "hw-type");
-    }
-    if (!is_literal) {
-        name_options(json_object_get(keys, "options"), &r->value);
     }
     return keys;
 }

@@ -349,7 +349,7 @@ static void answer_change(
 
 void api_add_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    answer_change(request, answer, (struct reservation_change){ .version = 0 }, false);
+    answer_change(request, answer, (struct reservation_change){ .may_exist = true }, false);
 }
 
 static bool is_id_of_settings(const struct http_request *request, uint64_t id)

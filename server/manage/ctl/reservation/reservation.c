@@ -186,16 +186,17 @@ static bool has_colon(const json_t *value)
     return json_is_string(value) && strchr(json_string_value(value), ':') != NULL;
 }
 
-static void drop_code(json_t *options, unsigned code)
+static void drop(json_t *options, const struct option_spec *spec)
 {
     char key[sizeof "option-65535"];
 
-    (void)snprintf(key, sizeof key, "option-%u", code);
+    (void)snprintf(key, sizeof key, "option-%u", spec->code);
     (void)json_object_del(options, key);
+    (void)json_object_del(options, spec->name);
 }
 
 /* Removes the old value of the DHCP option @name, which gets @value, or for NULL none. The node
- * returns stored options by code. */
+ * returns a stored option by its name or by its code. */
 static void drop_former(json_t *body, const char *name, const json_t *value, bool is_ipv6_alone)
 {
     const struct option_spec *v4 = is_ipv6_alone ? NULL : option_by_name(name);
@@ -207,10 +208,10 @@ static void drop_former(json_t *body, const char *name, const json_t *value, boo
     bool is_for_v6 = has_v6 && (v4 == NULL || has_colon(value));
 
     if (v4 != NULL && (is_for_both || !is_for_v6)) {
-        drop_code(json_object_get(body, "options"), v4->code);
+        drop(json_object_get(body, "options"), v4);
     }
     if (has_v6 && (is_for_both || is_for_v6)) {
-        drop_code(json_object_get(body, is_ipv6_alone ? "options" : "options6"), v6.code);
+        drop(json_object_get(body, is_ipv6_alone ? "options" : "options6"), &v6);
     }
 }
 
@@ -218,7 +219,6 @@ static void drop_former(json_t *body, const char *name, const json_t *value, boo
 static bool set_option(json_t *body, const char *text)
 {
     const char *equals = strchr(text, '=');
-    json_t *options = json_object_get(body, "options");
     char name[64];
 
     if (equals == NULL || equals == text || (size_t)(equals - text) >= sizeof name) {
@@ -231,9 +231,15 @@ static bool set_option(json_t *body, const char *text)
     json_t *value = equals[1] == '\0' ? NULL : option_value(name, equals + 1);
 
     drop_former(body, name, value, json_object_get(body, "network") != NULL);
+
+    /* A name that is left belongs to the option of DHCPv4. */
+    const char *key =
+        json_object_get(json_object_get(body, "options"), name) == NULL ? "options" : "options6";
+    json_t *options = json_object_get(body, key);
+
     if (options == NULL) {
         options = json_object();
-        (void)json_object_set_new(body, "options", options);
+        (void)json_object_set_new(body, key, options);
     }
     if (equals[1] == '\0') {
         (void)json_object_del(options, name);
@@ -420,6 +426,17 @@ int ctl_reservation_add(const struct ctl_line *line)
     return exit;
 }
 
+/* By its name, the search list of DHCPv4 would also hold for an IPv6 address that is added. */
+static void pin_search_list(json_t *body)
+{
+    json_t *options = json_object_get(body, "options");
+
+    if (json_object_get(body, "network") == NULL &&
+        json_object_set(options, "option-119", json_object_get(options, "domain-search")) == 0) {
+        (void)json_object_del(options, "domain-search");
+    }
+}
+
 /* Returns false for the JSON of a global reservation. */
 static bool has_place(const json_t *body)
 {
@@ -474,6 +491,7 @@ int ctl_reservation_set(const struct ctl_line *line)
     json_t *body = json_object_get(answer.body, "reservation");
     const bool had_place = has_place(body);
 
+    pin_search_list(body);
     if (!take_options(line, body)) {
         exit = CTL_USAGE;
     } else if (had_place && !has_place(body) && line->values[CTL_OPTION_SUBNET] == NULL) {

@@ -1,0 +1,102 @@
+"""A script declares what there shall be, and can say so again."""
+import json
+import random
+
+import pytest
+from commands import ctl, do, leasehold
+from conftest import ask_for_text, serving
+
+SETTINGS = """\
+networks:
+  - name: lan
+    subnets:
+      - subnet: 192.168.77.0/24
+        pools: [{range: 192.168.77.100-192.168.77.150}]
+        options: {routers: 192.168.77.254, domain-name-servers: 10.9.0.53}
+        reservations: [{hw-address: 02:00:00:00:00:09, address: 192.168.77.9, hostname: printer}]
+    ipv6: {subnets: [{subnet: "2001:db8:77::/64"}]}
+  - name: far
+    subnets:
+      - subnet: 10.9.0.0/16  # behind a relay
+        pools: [{range: 10.9.200.1-10.9.200.99}]
+        options: {routers: 10.9.0.1, domain-name-servers: 10.9.0.53}
+"""
+MAC = "02:00:00:00:01:01"
+
+lab = serving(SETTINGS, nodes=2, families="46")
+
+
+def ask(node, method, path, body=None):
+    status, _, answer = ask_for_text(node, method, path, body and json.dumps(body).encode())
+    return status, json.loads(answer)
+
+
+def column(node, sql):
+    return [row[0] for row in ask(node, "POST", "/v1/sql", {"sql": sql})[1]["rows"]]
+
+
+def added(node):
+    return column(node, "select address from reservations where origin = 'command' order by address_n")
+
+
+@pytest.fixture
+def node(lab):
+    yield lab.nodes[1]
+    for name in column(lab.nodes[1], "select distinct id from reservations where origin = 'command' limit 20"):
+        assert ask(lab.nodes[1], "DELETE", f"/v1/reservations/{name}")[0] == 200
+
+
+@pytest.mark.parametrize("words", [
+    {"address": "10.9.0.5", "hw-address": MAC, "options": {"routers": ["10.9.0.2"]}},
+    {"subnet": "10.9.0.0/16", "hw-address": MAC},
+    {"hw-address": MAC},
+    {"network": "lan", "duid": "00030001020000000101", "address6": ["::5"]}])
+def test_an_identical_addition_is_unchanged(node, words):
+    (_, first), (status, second) = [ask(node, "POST", "/v1/reservations", words) for _ in range(2)]
+    assert status == 200 and second["unchanged"] and not first.get("unchanged")
+    assert (second["id"], second["version"]) == (first["id"], first["version"])
+    assert ask(node, "POST", "/v1/reservations", words | {"hostname": "other"})[0] == 409
+
+
+def test_an_addition_that_the_settings_have_is_unchanged(node):
+    words = ("reservation", "add", "192.168.77.9", "--hw-address", "02:00:00:00:00:09")
+    assert do(node, *words, "--hostname", "printer").startswith("unchanged: reservation ")
+    assert ctl(node, *words)[0] == 1 and added(node) == []
+
+
+def test_options_read_back_as_they_were_written(node):
+    words = {"address": "192.168.77.5", "hw-address": MAC, "hw-type": 1, "address6": ["::5"],
+             "options": {"routers": ["192.168.77.2"], "domain-name": "1.example", "interface-mtu": 1400, "root-path": "42",
+                         "ip-forwarding": True, "classless-static-routes": ["10.0.0.0/8 192.168.77.3"],
+                         "ntp-servers": {"force": True, "value": ["10.0.0.123"]}, "domain-name-servers": {"send": False},
+                         "domain-search": ["a.example", "b.example"], "option-224": "0x0a0b"},
+             "options6": {"dns-servers": ["2001:db8::53"], "domain-search": ["c.example"]}}
+    assert ask(node, "POST", "/v1/reservations", words)[0] == 200
+    assert ask(node, "GET", "/v1/reservations/192.168.77.5")[1]["reservation"] == words
+    do(node, "reservation", "set", "192.168.77.5", "--option", "ntp-servers=2001:db8::123")
+    now = ask(node, "GET", "/v1/reservations/192.168.77.5")[1]["reservation"]
+    assert now["options"] == words["options"] and len(now["options6"]) == 3
+
+
+def test_a_host_of_dnsmasq_keeps_its_16_mac_addresses(node, tmp_path):
+    macs = [f"02:00:00:00:02:{i:02x}" for i in range(16)]
+    (tmp_path / "dnsmasq.conf").write_text(
+        f"dhcp-range=10.9.200.1,10.9.200.99,255.255.0.0\ndhcp-host={','.join(macs)},10.9.0.16\n")
+    imported = leasehold("import", "dnsmasq", str(tmp_path / "dnsmasq.conf")).stdout
+    assert [mac for mac in macs if mac in imported] == macs
+    assert ask(node, "POST", "/v1/reservations", {"address": "10.9.0.16", "hw-address": macs})[0] == 200
+    assert sorted(column(node, "select hw_address from reservations where address = '10.9.0.16'")) == macs
+
+
+def test_25_000_reservations_are_changed_at_once(lab, tmp_path):
+    macs = ["02:" + n.to_bytes(5, "big").hex(":") for n in random.sample(range(1 << 40), 25000)]
+
+    def declare(word):
+        rows = (f"10.9.{1 + i // 250}.{1 + i % 250},{mac},{word}-{i},Room {i % 900} of the {word} wing\n"
+                for i, mac in enumerate(macs))
+        (tmp_path / "hosts.csv").write_text("address,hw-address,hostname,comment\n" + "".join(rows))
+        return do(lab.nodes[1], "reservation", "import", str(tmp_path / "hosts.csv"), "--update")
+
+    assert "imported: 25000 reservations" in declare("old")
+    assert "changed: 25000" in declare("new")
+    assert column(lab.nodes[2], "select count(*) from reservations where hostname like 'new-%' group by version") == [25000]
