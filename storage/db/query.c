@@ -54,6 +54,7 @@ struct secret_place {
 struct connection {
     sqlite3 *sqlite; /* NULL while it is closed */
     struct secret_place places[ARRAY_LENGTH(secrets)];
+    struct query_test test;                    /* of the running query */
     sqlite3_stmt *statements[STATEMENTS_KEPT]; /* accepted by prepare(); the last used is first */
 };
 
@@ -68,6 +69,7 @@ struct query {
     sqlite3_stmt *statement;
     const struct query_sink *sink;
     const char *overlay;
+    struct query_test test;
     bool may_copy_views;
     bool has_row; /* the statement has returned one */
     int64_t deadline_ms;
@@ -183,6 +185,32 @@ static int find_secrets(struct query *q)
     return code;
 }
 
+static void call_meets(sqlite3_context *context, int n, sqlite3_value **arguments)
+{
+    const struct query_test *test = sqlite3_user_data(context);
+    bool passes = false;
+
+    if (test->passes == NULL) {
+        sqlite3_result_error(context, "no such function: meets", -1);
+        return;
+    }
+    for (int i = 1; i < n && !passes; i++) {
+        const char *cell = (const char *)sqlite3_value_text(arguments[i]);
+
+        passes = cell != NULL &&
+                 test->passes(test->data, (unsigned)sqlite3_value_int(arguments[0]), cell);
+    }
+    sqlite3_result_int(context, passes);
+}
+
+/* As a deterministic function, it is tested before the other columns of a view are computed. */
+static int add_meets(struct connection *c)
+{
+    const int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC;
+
+    return sqlite3_create_function(c->sqlite, "meets", -1, flags, &c->test, call_meets, NULL, NULL);
+}
+
 static int open_database(struct query *q, const char *path)
 {
     int code =
@@ -203,6 +231,7 @@ static int open_database(struct query *q, const char *path)
     code = sqlite3_exec(q->c->sqlite, "PRAGMA temp_store = MEMORY", NULL, NULL, NULL);
     code = code == SQLITE_OK ? find_secrets(q) : code;
     code = code == SQLITE_OK ? choose_modules(q) : code;
+    code = code == SQLITE_OK ? add_meets(q->c) : code;
     if (code == SQLITE_OK && q->overlay != NULL) {
         code = overlay_apply(q->c->sqlite, q->overlay);
     }
@@ -508,6 +537,7 @@ static int run(struct query *q, const char *path, const char *sql, uint32_t rows
         r = open_database(q, path);
     }
     if (r == 0) {
+        q->c->test = q->test;
         sqlite3_progress_handler(q->c->sqlite, PROGRESS_STEPS, is_late, q);
         q->statement = take_statement(q->c, sql);
         r = q->statement == NULL ? prepare(q, sql) : 0;
@@ -562,6 +592,7 @@ int query_run(
     struct connection own = { .sqlite = NULL };
     struct query q = { .sink = sink,
                        .overlay = limits->overlay,
+                       .test = limits->test,
                        .may_copy_views = limits->has_own_process,
                        .deadline_ms = monotonic_ms() + limits->ms,
                        .error = error };

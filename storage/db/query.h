@@ -16,6 +16,13 @@ enum { QUERY_MEMORY_MAX = 64 * 1024 * 1024 }; /* counting a million leases by no
 /* A join with a million history rows takes up to 250 MB. */
 enum { QUERY_OWN_PROCESS_MEMORY_MAX = 512 * 1024 * 1024 };
 
+/* Implements the SQL function meets(condition, cell, ...), which is true if one of the cells that
+ * are not NULL passes. */
+struct query_test {
+    bool (*passes)(const void *data, unsigned condition, const char *cell);
+    const void *data;
+};
+
 struct query_limits {
     uint32_t rows;
     uint32_t ms;
@@ -24,6 +31,7 @@ struct query_limits {
     /* It runs every few seconds, and shows nothing that a deferred commit lacks
      * (storage/store_deferral.h). So it does not ask for one, which would wear the disk. */
     bool is_polled;
+    struct query_test test; /* all zero unless the statement calls meets() */
 };
 
 /* One cell of a result row. `text` is NULL for SQL NULL. `is_number` marks an INTEGER or REAL. */

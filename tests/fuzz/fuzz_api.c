@@ -31,15 +31,33 @@ static void try_path(const char *text)
  * trip. */
 static void try_filter(const char *text)
 {
-    char error[LEASE_FILTER_ERROR_MAX];
+    static const struct {
+        const char *name;
+        enum where_list lists;
+    } keys[] = {
+
+#define KEY(id, name, form, lists, expected) { name, lists },
+#include "server/manage/admin/http/where.def"
+#undef KEY
+    };
+
+    char error[WHERE_ERROR_MAX];
     char rank[LEASE_RANK_TEXT_MAX];
 
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        struct where w = { .n = 0 };
+
+        if (where_add(&w, keys[i].lists, keys[i].name, text, error)) {
+            ensure(w.n == 1 && strlen(w.conditions[0].value) < WHERE_VALUE_MAX);
+            (void)where_meets(&w.conditions[0], text);
+        }
+    }
     for (const struct lease_filter_key *k = lease_filter_keys; k->name != NULL; k++) {
         struct lease_filter filter = { .limit = 0 };
         struct lease_filter again = { .limit = 0 };
 
         if (lease_filter_set(&filter, k->name, text, error)) {
-            ensure(strspn(text, "\n\r\x1b") == 0 && filter.n <= 1);
+            ensure(strspn(text, "\n\r\x1b") == 0 && filter.where.n <= 1);
         }
         if (filter.has_after) {
             (void)lease_rank_text(&filter.after, rank);

@@ -165,7 +165,7 @@ def test_what_does_not_fit_is_refused_with_the_reason_and_the_next_step(roles, c
     assert "there is no such reservation" in refused(
         roles.answerer, "reservation", "remove", "192.168.77.72")
     assert 'no key "hw-adress"; did you mean "hw-address"?' in refused(roles.maker, "lease", "list", "--where", "hw-adress=x")
-    assert 'no key "mac"; there is: address, ' in refused(roles.maker, "lease", "list", "--where", "mac=x")
+    assert 'no key "mac"; there is: network, ' in refused(roles.maker, "lease", "list", "--where", "mac=x")
     assert "* stands" not in refused(roles.maker, "who", "--hw-address", "*")
     assert "did you mean --hw-address? see" in ctl(roles.maker, "reservation", "add", "--hw-adress=x")[2]
     assert ctl(roles.maker, "reservation", "add", "--nonsense")[0] == 2

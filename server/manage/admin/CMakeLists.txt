@@ -101,6 +101,7 @@ add_library(admin STATIC
   events/history_gaps.c
   events/removed_reservation.c
   events/routes.c
+  http/arguments.c
   http/browser.c
   http/certificate.c
   http/connections.c
@@ -149,11 +150,13 @@ add_library(admin STATIC
   leases/search.c
   leases/search_term.c
   leases/search_words.c
+  leases/where.c
   machines/annotations.c
   machines/choose.c
   machines/find.c
   machines/routes.c
   machines/scan.c
+  machines/select.c
   machines/show.c
   machines/story.c
   names/keys.c
@@ -182,6 +185,7 @@ add_library(admin STATIC
   notifier/rules.c
   notifier/saved.c
   notifier/told.c
+  reservations/block_select.c
   reservations/blocks.c
   reservations/change_calls.c
   reservations/change_command.c
@@ -193,6 +197,7 @@ add_library(admin STATIC
   reservations/reservation_import.c
   reservations/reservation_import_csv.c
   reservations/reservation_import_task.c
+  reservations/reservation_select.c
   reservations/reservation_walk.c
   reservations/reservation_yaml.c
   reservations/reservations.c

@@ -31,6 +31,7 @@ add_library(ctl STATIC
   api/settings_resolve.c
   api/settings_text.c
   api/stored_reservations.c
+  api/where_query.c
   import/import.c
   import/import_ask.c
   import/import_compare.c
@@ -49,6 +50,7 @@ add_library(ctl STATIC
   reservation/reservation_csv.c
   reservation/reservation_export.c
   reservation/reservation_import.c
+  lease/client_list.c
   lease/lease.c
   lease/lease_export.c
   lease/lease_import.c

@@ -185,7 +185,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "--format is csv, which has all of each reservation and which reservation import "
                 "reads; spreadsheet, which is csv with an apostrophe before what a spreadsheet would "
                 "convert; or rsc. Standard error reports what RouterOS cannot express.",
-        .options = OPTIONS(API, OPT(FORMAT), OPT(OUTPUT), OPT(MAP)),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(OUTPUT), OPT(MAP), OPT(WHERE)),
         .run = ctl_reservation_export,
     },
     {
@@ -206,8 +206,9 @@ const struct ctl_command ctl_commands[] = {
         .name = "reservation list",
         .text = "list the reservations, including those in the settings",
         .more = "The origin is file for those in the settings, and command for those that "
-                "somebody added.",
-        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
+                "somebody added. Keys of --where: network, tag, address, hostname, hw-address, comment, "
+                "origin and more; * stands for any text.",
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WHERE)),
         .run = ctl_reservation_list,
     },
     {
@@ -254,7 +255,9 @@ const struct ctl_command ctl_commands[] = {
     {
         .name = "block list",
         .text = "list the blocked clients and addresses",
-        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
+        .more = "Keys of --where: network, tag, kind, address, hw-address, comment, author and more; "
+                "* stands for any text.",
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WHERE)),
         .run = ctl_block_list,
     },
     {
@@ -413,10 +416,19 @@ const struct ctl_command ctl_commands[] = {
         .more = "Shows the last 50 events, or --limit; with --since those after a number, which "
                 "is the same on every node, or from a time on, like 2026-01-02T03:04:05Z. On a terminal each event is a sentence. --type selects kinds, separated by commas: "
                 "bound,expired,peer-down. --follow also prints new events, one per line, until "
-                "you interrupt it or no node answers.",
+                "you interrupt it or no node answers. Keys of --where: network, tag, address, hostname, "
+                "hw-address, author and more.",
         .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(LIMIT), OPT(FOLLOW), OPT(SINCE),
-                   OPT(TYPE), OPT(AUDIT)),
+                   OPT(TYPE), OPT(AUDIT), OPT(WHERE)),
         .run = ctl_events,
+    },
+    {
+        .name = "client list",
+        .text = "list the clients, each once, also those without a lease",
+        .more = "Keys of --where: network, tag, address, hostname, hw-address and more; * stands for any "
+                "text. online=yes, static=yes, blocked=yes and unseen=yes select as the dashboard does.",
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WHERE)),
+        .run = ctl_client_list,
     },
     {
         .name = "who",

@@ -90,7 +90,7 @@ static const char *command_meant_by(const char *word)
 {
     static const char *const synonyms[][2] = {
         { "leases",       "lease list"       },
-        { "clients",      "lease list"       },
+        { "clients",      "client list"      },
         { "reservations", "reservation list" },
         { "static",       "reservation list" },
         { "blocks",       "block list"       },

@@ -44,17 +44,19 @@ function choice(label, purpose, work) {
 }
 
 /**
- * @param {{search: string}} filter of the list
+ * @param {{search: string, network?: string, tag?: string}} filter of the list
  * @param {number} total its clients
  */
 export function askToExport(filter, total) {
-  const { search } = filter;
-  const leases = { ...search && { search }, ...state.status.ipv6 && { family: "all" } };
+  const { search, network, tag } = filter;
+  const leases = { ...search && { search }, ...network && { network }, ...tag && { tag },
+    ...state.status.ipv6 && { family: "all" } };
+  const which = search || network || tag ? " that this selection finds" : "";
   explain("Export a file",
     total > CLIENTS_MAX ? h("p", {}, `To export this list, narrow it to ${count(CLIENTS_MAX)}.`)
       : choice("This list", "A row for each of its clients.", () => save("machines", filter)),
     choice("All reservations", "With all their fields, to edit and import again.", saveAll),
-    choice("Leases", `A row for each lease${search && " that the search finds"}, with its times.`,
+    choice("Leases", `A row for each lease${which}, with its times.`,
       () => save("leases", leases)),
     choice("Script for RouterOS", "The reservations as static leases, for the way back.",
       saveScript));

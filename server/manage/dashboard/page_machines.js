@@ -1,7 +1,7 @@
 // Lists the machines, each once. The node searches, sorts and pages, so a million are no burden.
 
 import { button, h, link, to } from "./dom.js";
-import { ask, mayChange, sql } from "./ask.js";
+import { ask, mayChange } from "./ask.js";
 import { later } from "./busy.js";
 import { changed, keep, state, where } from "./state.js";
 import { addressOf, alsoOf, askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblockAct } from "./acts.js";
@@ -12,13 +12,14 @@ import { blockedBy, waitingList } from "./waiting.js";
 import { verbatim } from "./verbatim.js";
 import { ago, count, plural } from "./words.js";
 
-const PAGE = 100;
+const PAGE = 100, BLOCKS_SHOWN = 1000;
 const TABS = { "": "All", online: "With a lease", new: "New today", static: "Static", blocked: "Blocked", none: "No address" };
 const COLUMNS = { title: "Client", mac: "MAC address", maker: "Vendor", address: "Address", network: "Network", port: "Port", ends: "Lease ends", seen: "Seen" };
 
-const filterOf = ({ show, find, search = find ?? "", sort = "title" }) => ({ search, sort,
+const withinOf = ({ network, tag }) => ({ ...network && { network }, ...tag && { tag } });
+const filterOf = ({ show, search = "", sort = "title", ...more }) => ({ search, sort, ...withinOf(more),
   ...(/^(online|new|static|blocked|unseen)$/.test(show) && { [show]: "yes" }) });
-const choose = (more) => { keep(to("machines", { ...where().query, find: "", offset: "", ...more })); changed(); };
+const choose = (more) => { keep(to("machines", { ...where().query, offset: "", ...more })); changed(); };
 
 let last = null, cancelSearch = null;
 const narrow = h("input", { type: "search", id: "narrow", class: "narrow", maxlength: 400, autocomplete: "off", "aria-label": "Show only clients with",
@@ -35,13 +36,19 @@ function settle(found) {
   return machines.length ? { ...found, machines, more: found.machines.filter((m) => !machines.includes(m)).length } : found;
 }
 
+// A block of a MAC prefix holds in every network.
+async function loadOtherBlocks(within) {
+  const lists = await Promise.all([{ kind: "address", ...within }, { kind: "hw-prefix" }].map((keys) => ask(`/v1/blocks?${new URLSearchParams(keys)}`)));
+  return { blocks: lists.flatMap((list) => list.blocks), isCut: lists.some((list) => list.truncated) };
+}
+
 export const every = 10000;
 export const watch = (status) => waitingCount(status) > 0;
 
 export async function load({ query }, isAsked) {
   const isNone = query.show === "none", keys = new URLSearchParams({ ...filterOf(query), offset: query.offset ?? 0, limit: isNone ? 1000 : PAGE });
   const [found, blocks] = await Promise.all([ask(`/v1/${isNone ? "waiting" : "machines"}?${keys}`),
-    query.show === "blocked" ? sql("select *, count(*) over () as total from blocks where kind in ('address', 'hw-prefix') limit 1000") : []]);
+    query.show === "blocked" ? loadOtherBlocks(withinOf(query)) : { blocks: [] }]);
   last = isAsked || isNone || !last ? found : settle(found);
   return { ...last, blocks, query };
 }
@@ -81,24 +88,26 @@ function table({ machines, total, query }) {
     offset > 0 && turn("Previous", -PAGE), offset + PAGE < total && turn("Next", PAGE))];
 }
 
-const otherBlocks = (blocks) => blocks.length > 0 && h("section", { class: "card" }, h("h2", {}, "Other blocks"), h("ul", { class: "plain-list" },
-  blocks.map((b) => h("li", { class: "pair" }, h("span", {}, `${KINDS[b.kind]} ${b.value} `, h("small", {}, blockedBy(b))),
+const otherBlocks = ({ blocks, isCut }) => blocks.length > 0 && h("section", { class: "card" }, h("h2", {}, "Other blocks"), h("ul", { class: "plain-list" },
+  blocks.slice(0, BLOCKS_SHOWN).map((b) => h("li", { class: "pair" }, h("span", {}, `${KINDS[b.kind]} ${b.value} `, h("small", {}, blockedBy(b))),
     unblockAct(b.value, [b])))),
-blocks[0].total > blocks.length && h("p", { class: "quiet" }, `These are ${count(blocks.length)} of ${count(blocks[0].total)}. `, h("code", {}, "leasehold block list"), " shows all."));
+blocks.length > BLOCKS_SHOWN && h("p", { class: "quiet" }, `These are ${count(BLOCKS_SHOWN)} of ${count(blocks.length)}${isCut ? " or more" : ""}. `, h("code", {}, "leasehold block list"), " shows all."));
 
 export function render(data) {
-  const { counts, machines, total, more, query } = data, { show = "" } = query, filter = filterOf(query), { search } = filter, isNone = show === "none";
+  const { counts, machines, total, more, query } = data, { show = "" } = query, filter = filterOf(query), { search } = filter, isNone = show === "none", within = withinOf(query);
   if (document.activeElement !== narrow) narrow.value = search;
-  const tab = ([key, words]) => h("a", { href: `#${to("machines", { show: key, search })}`, "aria-current": key === (show === "unseen" ? "static" : show) && "true",
+  const tab = ([key, words]) => h("a", { href: `#${to("machines", { show: key, search, ...within })}`, "aria-current": key === (show === "unseen" ? "static" : show) && "true",
     class: key === "none" && counts.waiting && waitingCount(state.status) ? "bad" : "" }, words, h("small", {}, count(counts[{ "": "all", none: "waiting" }[key] ?? key])));
   return { title: isNone ? "No address" : "Clients", content: [
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, isNone && total ? "Why do they get no address?" : "Clients"),
       isNone && h("p", {}, total ? `${plural(total, "client")} asked in the last hour, and got none.` : `No client${search && " like that"} has been refused an address in the last hour.`)),
     !isNone && h("p", { class: "row" }, mayChange("operate") && [show !== "blocked" && [button("Reserve an address", () => reserve()), button("Import reservations", askToImport)], show === "blocked" && button("Add a block", () => askToBlock())],
       button("Export", () => askToExport(filter, total)))),
+    Object.keys(within).length > 0 && h("p", { class: "row" }, h("span", {}, "Only those", within.network && [" in ", link(within.network, to("networks", within.network))],
+      within.tag && [" with the tag ", verbatim(within.tag)], "."), link("Show all", to("machines", { show, search }))),
     h("nav", { class: "tabs", "aria-label": "Show" }, Object.entries(TABS).map(tab)),
     (!isNone || search || total > 20) && h("p", { class: "row", role: "search" }, narrow, more > 0 && button(`${count(more)} new`, changed),
-      show === "static" && link("Only those never seen", to("machines", { show: "unseen", search }))),
+      show === "static" && link("Only those never seen", to("machines", { show: "unseen", search, ...within }))),
     isNone ? [waitingList(machines), total > machines.length && h("p", { class: "quiet" }, `These are the first ${count(machines.length)}.`)]
       : [table(data), otherBlocks(data.blocks)]] };
 }

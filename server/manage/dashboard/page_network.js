@@ -148,7 +148,7 @@ function sixWords({ subnets, groups }) {
 
 const headOf = (map, ...words) => h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, map.network), h("p", {}, words)),
   h("p", { class: "row" }, mayChange("admin") && map.size > 0 && map.free === 0 && link("Add addresses", to("settings", map.network, { grow: map.subnet }), "button main"),
-    link("Its clients", to("machines", { find: map.network }), "button"), mayChange("admin") && link("Change", to("settings", map.network), "button")));
+    link("Its clients", to("machines", { network: map.network }), "button"), mayChange("admin") && link("Change", to("settings", map.network), "button")));
 
 export function render(map, { name, query }) {
   opened = map.network;

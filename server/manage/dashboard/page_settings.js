@@ -111,7 +111,7 @@ export function render({ live, versions }, { rest: [name], query }) {
       draw(fields, !path.length ? [h("p", { class: "quiet" }, "These count in every network that says nothing else."), fieldsOf(schema, [], {})]
         : path[0] === "classes" ? [h("p", { class: "quiet" }, "A class is a group of clients with its own options, times or pools."),
           itemsOf(part, path, OF_SUBNET), h("p", {}, adder(part, path))] : fieldsOf(part, path, top, remover(part, path)),
-      path[0] !== "classes" && h("p", { class: "quiet" }, "Reservations are on the page ", link("Clients", to("machines", { show: path.length > 0 && "static", search: networks[path[1]]?.name })), "."));
+      path[0] !== "classes" && h("p", { class: "quiet" }, "Reservations are on the page ", link("Clients", to("machines", { show: path.length > 0 && "static", network: networks[path[1]]?.name })), "."));
     } catch (error) {
       editor.open(true);
       draw(fields, h("p", { class: "quiet" }, error instanceof Unsure ? error.message : "The form cannot read these settings.", " Go on in the text; the node checks all of it."));

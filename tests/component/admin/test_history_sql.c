@@ -106,7 +106,7 @@ static void one_client_is_found_without_formatting_every_row(void **state)
 {
     static const char mac[] = "30:30:30:30:37:37";
     struct history_wanted w = { .has_selector = true };
-    char error[LEASE_FILTER_ERROR_MAX];
+    char error[WHERE_ERROR_MAX];
 
     (void)state;
     assert_true(selector_parse(mac, &w.selector));
@@ -137,7 +137,7 @@ static void with_indexes_an_address_or_a_mac_address_costs_no_scan(void **state)
 {
     static const char mac[] = "30:30:30:30:37:37";
     struct history_wanted w = { .has_selector = true };
-    char error[LEASE_FILTER_ERROR_MAX];
+    char error[WHERE_ERROR_MAX];
 
     (void)state;
     while (binding_index_extend(writer, ROWS) == BINDING_INDEX_UNFINISHED) {

@@ -34,26 +34,25 @@ TEST(those_of_one_client_are_asked_for_by_its_id)
 {
     struct event_query q = { .limit = 10 };
 
-    assert_true(event_query_set(&q, "client-id", "0102ab", error));
+    assert_true(
+        where_add(&q.where, WHERE_EVENTS, "client-id", "0102ab", (char[WHERE_ERROR_MAX]){ 0 }));
     assert_string_equal(
         event_query_sql(&q, sql),
-        "SELECT * FROM events WHERE sequence > 0 AND client_id = '0102ab' ORDER BY sequence LIMIT "
+        "SELECT * FROM events WHERE sequence > 0 AND meets(0, client_id) ORDER BY sequence LIMIT "
         "11");
 }
 
 TEST(nothing_but_a_number_or_a_kind_gets_into_the_statement)
 {
     static const char *const rows[][2] = {
-        { "kind",      "bound'"     },
-        { "kind",      "a) OR 1 --" },
-        { "kind",      ""           },
-        { "since",     "1 OR 1"     },
-        { "since",     "-1"         },
-        { "last",      "0"          },
-        { "last",      "10001"      },
-        { "limit",     "x"          },
-        { "client-id", ""           },
-        { "client-id", "0'"         },
+        { "kind",  "bound'"     },
+        { "kind",  "a) OR 1 --" },
+        { "kind",  ""           },
+        { "since", "1 OR 1"     },
+        { "since", "-1"         },
+        { "last",  "0"          },
+        { "last",  "10001"      },
+        { "limit", "x"          },
     };
     static char long_kinds[EVENT_QUERY_KINDS_MAX];
     struct event_query q = { .limit = 10 };

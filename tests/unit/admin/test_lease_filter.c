@@ -1,11 +1,12 @@
 #include <fnmatch.h>
+#include <locale.h>
 #include <string.h>
 
 #include "base/own.h"
 #include "server/manage/admin/leases/lease_filter.h"
 #include "support/test.h"
 
-static char error[LEASE_FILTER_ERROR_MAX];
+static char error[WHERE_ERROR_MAX];
 
 TEST(filters_become_conditions)
 {
@@ -17,12 +18,12 @@ TEST(filters_become_conditions)
     assert_true(lease_filter_set(&f, "hostname", "o'brien*", error));
     assert_true(lease_filter_set(&f, "limit", "10", error));
     assert_true(lease_filter_set(&f, "sort", "-expires-at", error));
-    assert_int_equal(f.n, 4);
-    assert_string_equal(f.conditions[0].value, "10.0.0.1");
-    assert_string_equal(f.conditions[1].value, "02:00:00:00:aa:01");
-    assert_string_equal(f.conditions[2].value, "0102ab");
-    assert_false(f.conditions[2].is_pattern);
-    assert_true(f.conditions[3].is_pattern);
+    assert_int_equal(f.where.n, 4);
+    assert_string_equal(f.where.conditions[0].value, "10.0.0.1");
+    assert_string_equal(f.where.conditions[1].value, "02:00:00:00:aa:01");
+    assert_string_equal(f.where.conditions[2].value, "0102ab");
+    assert_false(f.where.conditions[2].is_pattern);
+    assert_true(f.where.conditions[3].is_pattern);
     assert_int_equal(f.limit, 10);
     assert_int_equal(f.sort, LEASE_COLUMN_EXPIRES_AT);
     assert_true(f.is_backward);
@@ -71,17 +72,62 @@ TEST(values_of_another_form_are_refused)
         struct lease_filter f = { .limit = 0 };
 
         assert_false(lease_filter_set(&f, rows[i].key, rows[i].value, error));
-        assert_int_equal(f.n, 0);
+        assert_int_equal(f.where.n, 0);
     }
 }
 
-TEST(of_an_unknown_key_the_nearest_is_told_or_all)
+static bool meets(enum where_list list, const char *key, const char *value, const char *cell)
 {
-    assert_string_equal(
-        lease_filter_unknown("hw_address", error),
-        "there is no key \"hw_address\"; did you mean \"hw-address\"?");
-    assert_non_null(strstr(lease_filter_unknown("mac", error), "\"mac\"; there is: address, "));
-    assert_non_null(strstr(error, ", after"));
+    struct where w = { .n = 0 };
+
+    assert_true(where_add(&w, list, key, value, error));
+    return where_meets(&w.conditions[0], cell);
+}
+
+TEST(a_value_meets_whole_cells_or_words)
+{
+    static const struct {
+        const char *key, *value, *cell;
+        bool meets;
+    } rows[] = {
+        { "network",    "lan",           "lan",                      true  },
+        { "network",    "lan",           "vlan40",                   false },
+        { "network",    " LAN",          "lan",                      true  },
+        { "tag",        "lab",           "old lab",                  true  },
+        { "tag",        "lab",           "lab2 slab",                false },
+        { "tag",        "*",             "",                         false },
+        { "address",    "10.0.0.1",      "10.0.0.10",                false },
+        { "address",    "10.0.*",        "10.0.0.10",                true  },
+        { "address",    "2001:DB8::/32", "fd00::1 2001:db8::1",      true  },
+        { "address",    "2001:db8:1::5", "2001:db8:1::/56",          true  },
+        { "address",    "2001:db8:1::5", "2001:db8:2::/56 10.0.0.1", false },
+        { "hw-address", "02-00-AA*",     "02:00:aa:00:00:01",        true  },
+        { "hostname",   "Nas.",          "NAS",                      true  },
+        { "comment",    "room 1",        "room 1",                   true  },
+        { "comment",    "room",          "room 1",                   false },
+        { "comment",    "[old] pc",      "[old] pc",                 true  },
+        { "comment",    "*СКЛАД*",       "Старый склад",             true  },
+        { "circuit-id", "0x6574",        "et",                       true  },
+        { "circuit-id", "ET",            "et",                       false },
+    };
+
+    assert_non_null(setlocale(LC_CTYPE, "C.UTF-8"));
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        assert_int_equal(
+            meets(WHERE_RESERVATIONS, rows[i].key, rows[i].value, rows[i].cell), rows[i].meets);
+    }
+}
+
+TEST(each_list_has_its_own_keys)
+{
+    struct where w = { .n = 0 };
+
+    assert_true(meets(WHERE_BLOCKS, "kind", "hw-prefix", "hw-prefix"));
+    assert_false(where_add(&w, WHERE_LEASES, "kind", "hw-prefix", error));
+    assert_false(where_add(&w, WHERE_LEASES, "kind", "or", error));
+    assert_false(where_add(&w, WHERE_NAMES, "state", "bound", error));
+    assert_false(where_add(&w, WHERE_RESERVATIONS, "network", "", error));
+    assert_int_equal(w.n, 0);
 }
 
 TEST(a_pattern_matches_as_in_a_shell)
@@ -95,7 +141,7 @@ TEST(a_pattern_matches_as_in_a_shell)
     for (unsigned i = 0; i < ARRAY_LENGTH(patterns); i++) {
         for (unsigned k = 0; k < ARRAY_LENGTH(texts); k++) {
             assert_int_equal(
-                lease_pattern_matches(patterns[i], texts[k]),
+                where_pattern_matches(patterns[i], texts[k]),
                 fnmatch(patterns[i], texts[k], FNM_NOESCAPE) == 0);
         }
     }
@@ -104,11 +150,11 @@ TEST(a_pattern_matches_as_in_a_shell)
 TEST(conditions_beyond_the_capacity_are_refused)
 {
     struct lease_filter f = { .limit = 0 };
-    char longest[LEASE_FILTER_VALUE_MAX];
+    char longest[WHERE_VALUE_MAX];
 
     memset(longest, 'a', sizeof longest - 1);
     longest[sizeof longest - 1] = '\0';
-    for (unsigned i = 0; i < LEASE_FILTER_KEYS_MAX; i++) {
+    for (unsigned i = 0; i < WHERE_CONDITIONS_MAX; i++) {
         assert_true(lease_filter_set(&f, "hostname", longest, error));
     }
     assert_false(lease_filter_set(&f, "hostname", longest, error));
@@ -164,7 +210,8 @@ int main(void)
         cmocka_unit_test(filters_become_conditions),
         cmocka_unit_test(every_column_sorts),
         cmocka_unit_test(values_of_another_form_are_refused),
-        cmocka_unit_test(of_an_unknown_key_the_nearest_is_told_or_all),
+        cmocka_unit_test(a_value_meets_whole_cells_or_words),
+        cmocka_unit_test(each_list_has_its_own_keys),
         cmocka_unit_test(a_pattern_matches_as_in_a_shell),
         cmocka_unit_test(conditions_beyond_the_capacity_are_refused),
         cmocka_unit_test(the_cursor_of_a_page_survives_its_text),

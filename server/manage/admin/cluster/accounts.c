@@ -294,8 +294,7 @@ void api_change_password(const struct http_request *request, struct http_answer 
     if (body == NULL) {
         return;
     }
-    if (http_n_arguments(request) == 0 &&
-        json_unpack(body, "{s:s, s:s !}", "current", &current, "password", &password) == 0) {
+    if (json_unpack(body, "{s:s, s:s !}", "current", &current, "password", &password) == 0) {
         change_own(request, answer, current, password);
     } else {
         http_problem(

@@ -8,7 +8,6 @@
 #include "server/config/values.h"
 
 static const struct query_limits some_rows = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
-static const struct query_limits many_rows = { .rows = ROWS_MAX, .ms = ROWS_LEASES_MS };
 
 static void refuse_call(struct http_answer *answer, int outcome, bool is_change)
 {
@@ -157,9 +156,20 @@ void handler_answer_list(
     const char *sql,
     const char *name)
 {
+    handler_answer_tested(request, answer, sql, (struct query_test){ .data = NULL }, name);
+}
+
+void handler_answer_tested(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const char *sql,
+    struct query_test test,
+    const char *name)
+{
+    const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_LEASES_MS, .test = test };
     uint64_t offset = 0;
     const char *text = http_argument(request, "offset");
-    char page[256];
+    char *page = NULL;
     char next[32];
     struct rows rows;
 
@@ -167,10 +177,13 @@ void handler_answer_list(
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "offset: expected a number", NULL);
         return;
     }
-    (void)snprintf(page, sizeof page, "%s LIMIT -1 OFFSET %llu", sql, (unsigned long long)offset);
+    if (asprintf(&page, "%s LIMIT -1 OFFSET %llu", sql, (unsigned long long)offset) < 0) {
+        return;
+    }
 
-    int r = handler_run_gated(request, page, &many_rows, ROWS_AS_OBJECTS, &rows);
+    int r = handler_run_gated(request, page, &limits, ROWS_AS_OBJECTS, &rows);
 
+    free(page);
     if (r != 0) {
         handler_query_error(answer, r, rows.error);
         return;

@@ -29,6 +29,14 @@ void handler_answer_list(
     const char *sql,
     const char *name);
 
+/* Likewise, for a statement that calls meets(). */
+void handler_answer_tested(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const char *sql,
+    struct query_test test,
+    const char *name);
+
 /* Returns the first row of @sql as an object, or NULL with @answer filled in. @none is the 404
  * message for an empty result. */
 json_t *handler_find_row(

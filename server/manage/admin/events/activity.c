@@ -413,13 +413,9 @@ void api_list_activity(const struct http_request *request, struct http_answer *a
 
     if ((by != NULL && strcmp(by, "people") != 0) ||
         (limit_text != NULL &&
-         (!values_parse_number(limit_text, ACTIVITY_ROWS_MAX, &limit) || limit == 0)) ||
-        (unsigned)(by != NULL) + (limit_text != NULL) != http_n_arguments(request)) {
+         (!values_parse_number(limit_text, ACTIVITY_ROWS_MAX, &limit) || limit == 0))) {
         http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "expected by=people, limit from 1 to 1000, and no other key",
-            NULL);
+            answer, MHD_HTTP_BAD_REQUEST, "expected by=people, and limit from 1 to 1000", NULL);
         return;
     }
 

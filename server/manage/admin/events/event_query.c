@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/identifier.h"
 #include "server/config/values.h"
 #include "server/services/json/rows.h"
 #include "storage/db/event_store.h"
@@ -41,12 +40,6 @@ bool event_query_set(
         if (is_set) {
             (void)snprintf(q->kinds, sizeof q->kinds, "%s", value);
         }
-    } else if (strcmp(key, "client-id") == 0) {
-        struct identifier id;
-
-        expected = "a client id in hex, as leases have it";
-        is_set = identifier_parse_any(value, &id);
-        (void)bytes_format_hex(identifier_bytes(&id), '\0', q->client, sizeof q->client);
     } else if (strcmp(key, "by") == 0) {
         expected = "people";
         is_set = strcmp(value, expected) == 0;
@@ -104,12 +97,20 @@ static void print_since(uint64_t since, char out[SINCE_MAX])
 static const char audit_log[] =
     "(SELECT sequence FROM event WHERE author IS NOT NULL) CROSS JOIN events USING (sequence)";
 
+static const char *const tests[WHERE_KEY_COUNT] = {
+    [WHERE_TAG] = "hw_address IN " WHERE_TAGGED " OR coalesce(duid, client_id) IN " WHERE_TAGGED
+                  " OR address IN " WHERE_TAGGED,
+    [WHERE_ADDRESS] =
+        "meets(#, address, iif(prefix_length < 128, address || '/' || prefix_length, NULL))",
+};
+
 const char *event_query_sql(const struct event_query *q, char *out)
 {
     char quoted[2 * EVENT_QUERY_KINDS_MAX] = "";
     char after[40] = "";
     char since[SINCE_MAX];
-    char where[EVENT_QUERY_SQL_MAX / 2 + EVENT_QUERY_CLIENT_MAX];
+    char where[EVENT_QUERY_SQL_MAX - 128];
+    struct strbuf text = strbuf_of(where, sizeof where);
 
     print_since(q->since, since);
     if (q->after.ms != 0) {
@@ -118,19 +119,16 @@ const char *event_query_sql(const struct event_query *q, char *out)
     if (q->kinds[0] != '\0') {
         quote_kinds(q->kinds, quoted);
     }
-    (void)snprintf(
-        where,
-        sizeof where,
-        "SELECT * FROM %s WHERE sequence > %s%s%s%s%s%s%s%s",
+    strbuf_printf(
+        &text,
+        "SELECT * FROM %s WHERE sequence > %s%s%s%s%s",
         q->is_audit ? audit_log : "events",
         since,
         after,
         quoted[0] == '\0' ? "" : " AND kind IN (",
         quoted,
-        quoted[0] == '\0' ? "" : ")",
-        q->client[0] == '\0' ? "" : " AND client_id = '",
-        q->client,
-        q->client[0] == '\0' ? "" : "'");
+        quoted[0] == '\0' ? "" : ")");
+    where_write_sql(&q->where, tests, &text);
     if (q->last > 0) {
         (void)snprintf(
             out,

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/instant.h"
+#include "server/manage/admin/leases/where.h"
 
 /* Parses the filter arguments of GET /v1/events, and builds the SQL query. Pure. Every value is
  * validated strictly, so none needs escaping. */
@@ -12,8 +13,7 @@ enum {
     EVENT_QUERY_ROWS = 1000, /* default limit */
     EVENT_QUERY_KINDS_MAX = 512,
     EVENT_QUERY_ERROR_MAX = 120,
-    EVENT_QUERY_CLIENT_MAX = 512, /* in hex */
-    EVENT_QUERY_SQL_MAX = 4096,
+    EVENT_QUERY_SQL_MAX = 4096 + WHERE_SQL_MAX,
 };
 
 struct event_query {
@@ -21,18 +21,24 @@ struct event_query {
     struct instant after; /* only events from this wall-clock time on; 0: any */
     uint32_t last;        /* only the newest n; 0: start with the oldest */
     uint32_t limit;
-    bool is_audit;                       /* only changes by people and tokens */
-    char kinds[EVENT_QUERY_KINDS_MAX];   /* "bound,expired"; empty: all */
-    char client[EVENT_QUERY_CLIENT_MAX]; /* only this client ID; empty: all */
+    bool is_audit;                     /* only changes by people and tokens */
+    char kinds[EVENT_QUERY_KINDS_MAX]; /* "bound,expired"; empty: all */
+    struct where where;
 };
 
-/* Sets the filter @key: since, last, kind, client-id, by or limit. Returns false, with a message
+/* Sets the filter @key: since, last, kind, by or limit. Returns false, with a message
  * in @error, if @value is invalid. */
 bool event_query_set(
     struct event_query *q, const char *key, const char *value, char error[EVENT_QUERY_ERROR_MAX]);
 
 /* Writes the query into @out, EVENT_QUERY_SQL_MAX bytes. It selects one row more than the limit, to
- * detect that more follow. Returns @out. */
+ * detect that more follow. It needs where_test(). Returns @out. */
 const char *event_query_sql(const struct event_query *q, char *out);
+
+/* Returns whether the query may have to read many more events than it returns. */
+static inline bool event_query_skips(const struct event_query *q)
+{
+    return q->kinds[0] != '\0' || q->where.n > 0 || q->after.ms != 0;
+}
 
 #endif

@@ -60,12 +60,13 @@ static uint64_t newest(const char *database)
 static bool poll_events(struct stream *s)
 {
     char sql[EVENT_QUERY_SQL_MAX];
-    const struct query_limits limits = { .rows = s->query.limit, .ms = ROWS_SQL_MS };
+    const struct query_limits limits = { .rows = s->query.limit,
+                                         .ms = ROWS_SQL_MS,
+                                         .test = where_test(&s->query.where) };
     struct rows rows;
     FILE *out = NULL;
     /* A stream is outside the query gate, so it must not scan again what its filter has skipped. */
-    const bool has_filter =
-        s->query.kinds[0] != '\0' || s->query.client[0] != '\0' || s->query.after.ms != 0;
+    const bool has_filter = event_query_skips(&s->query);
 
     present_mark();
 

@@ -37,7 +37,7 @@ static bool read_selector(
 
     struct lease_filter *f = &w->filter;
     const char *who = http_argument(request, "who");
-    char error[LEASE_FILTER_ERROR_MAX];
+    char error[WHERE_ERROR_MAX];
 
     w->has_selector = who != NULL;
     if (who != NULL && !selector_parse(who, &w->selector)) {
@@ -53,7 +53,7 @@ static bool read_selector(
         const char *text = http_argument(request, keys[i].name);
 
         if (text != NULL && (!lease_filter_set(f, keys[i].name, text, error) ||
-                             f->conditions[f->n - 1].is_pattern)) {
+                             f->where.conditions[f->where.n - 1].is_pattern)) {
             http_problem(answer, MHD_HTTP_BAD_REQUEST, keys[i].refusal, NULL);
             return false;
         }
@@ -66,16 +66,11 @@ static bool read_selector(
         return false;
     }
 
-    unsigned n_keys = f->n + w->has_selector + (http_argument(request, "search") != NULL);
-
-    if (n_keys == 0 ||
-        n_keys + w->is_past + (family != NULL) + (http_argument(request, "limit") != NULL) !=
-            http_n_arguments(request)) {
+    if (f->where.n == 0 && !w->has_selector && http_argument(request, "search") == NULL) {
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,
-            "expected one or more of who, search, address, hw-address, client-id and duid, perhaps "
-            "at, family and limit, and no other key",
+            "expected one or more of who, search, address, hw-address, client-id and duid",
             NULL);
         return false;
     }
@@ -97,8 +92,8 @@ static bool is_found(const json_t *machines, const json_t *refusal)
 
 static bool is_wanted(const struct history_wanted *w, const json_t *row)
 {
-    for (unsigned i = 0; i < w->filter.n; i++) {
-        const struct lease_condition *c = &w->filter.conditions[i];
+    for (unsigned i = 0; i < w->filter.where.n; i++) {
+        const struct where_condition *c = &w->filter.where.conditions[i];
         const char *text = json_string_value(json_object_get(
             row, c->column == LEASE_COLUMN_DUID ? "client_id" : lease_column_name(c->column)));
 

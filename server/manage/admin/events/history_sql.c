@@ -11,8 +11,8 @@ bool history_may_have(const struct history_wanted *w, enum lease_family family)
     bool is_id_or_name = selector->client_id[0] != '\0' || selector->name[0] != '\0';
     bool may = w->filter.families == 0 || (w->filter.families & family) != 0;
 
-    for (unsigned i = 0; i < w->filter.n; i++) {
-        const struct lease_condition *c = &w->filter.conditions[i];
+    for (unsigned i = 0; i < w->filter.where.n; i++) {
+        const struct where_condition *c = &w->filter.where.conditions[i];
 
         if (c->column == LEASE_COLUMN_ADDRESS) {
             may = may && lease_address_is_v6(&c->address) == (family == LEASE_IPV6);
@@ -94,7 +94,9 @@ static void narrow_to_selector(FILE *sql, const struct history_wanted *w, enum l
 
 static void write_conditions(FILE *sql, const struct lease_filter *f, enum lease_family family)
 {
-    for (const struct lease_condition *c = f->conditions; c < f->conditions + f->n; c++) {
+    for (const struct where_condition *c = f->where.conditions;
+         c < f->where.conditions + f->where.n;
+         c++) {
         bool is_duid = family == LEASE_IPV6 && c->column == LEASE_COLUMN_CLIENT_ID;
 
         (void)fputs(" AND ", sql);

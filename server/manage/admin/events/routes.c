@@ -14,29 +14,18 @@
 static bool read_events(
     const struct http_request *request, struct http_answer *answer, struct event_query *q)
 {
-    static const char *const keys[] = { "since", "last", "kind", "client-id", "by", "limit" };
+    static const char *const keys[] = { "since", "last", "kind", "by", "limit" };
     char error[EVENT_QUERY_ERROR_MAX];
-    unsigned n = 0;
 
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
         const char *text = http_argument(request, keys[i]);
 
-        n += text != NULL;
         if (text != NULL && !event_query_set(q, keys[i], text, error)) {
             http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
             return false;
         }
     }
-    if (n + (http_argument(request, "follow") != NULL) != http_n_arguments(request)) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "expected follow, since or last, kind, client-id, by and limit, each once at most, and "
-            "no other key",
-            NULL);
-        return false;
-    }
-    return true;
+    return where_read(request, answer, WHERE_EVENTS, &q->where);
 }
 
 /* Starts a stream after Last-Event-ID, else after `since`, else with the next new event. */
@@ -66,8 +55,8 @@ static void follow_events(
     }
 }
 
-/* Bypasses the query gate, for a small page that is read by sequence number. A filter by client,
- * kind or time scans all events, and has to use the gate. */
+/* Bypasses the query gate, for a small page that is read by sequence number. A
+ * filter scans all events, and has to use the gate. */
 static int rows_at_once(
     const struct http_request *request,
     const char *sql,
@@ -107,9 +96,10 @@ void api_list_events(const struct http_request *request, struct http_answer *ans
         return;
     }
 
-    const struct query_limits limits = { .rows = q.limit, .ms = ROWS_SQL_MS };
-    bool is_short =
-        q.client[0] == '\0' && q.kinds[0] == '\0' && q.after.ms == 0 && q.limit <= EVENT_QUERY_ROWS;
+    const struct query_limits limits = { .rows = q.limit,
+                                         .ms = ROWS_SQL_MS,
+                                         .test = where_test(&q.where) };
+    bool is_short = !event_query_skips(&q) && q.limit <= EVENT_QUERY_ROWS;
     int r = (is_short ? rows_at_once : handler_run_gated)(
         request, event_query_sql(&q, sql), &limits, ROWS_AS_OBJECTS, &rows);
 

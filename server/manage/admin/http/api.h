@@ -15,18 +15,31 @@ enum {
     API_IMPORT_MAX = 512 * 1024,
     API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* body of a reservation import */
     API_KEA_MAX = 256 * 1024,               /* a command of Kea's API, which may list all subnets */
-    API_ARGUMENTS_MAX = 6,
+    API_ARGUMENTS_MAX = 12,
     API_MEMBERS_MAX = 4,
 };
 
-/* The parameters that a route accepts. A modifying request with any other query argument or body
- * member is rejected. */
+/* The lists whose rows can be selected by the keys of where.def. */
+enum where_list {
+    WHERE_LEASES = 1 << 0,
+    WHERE_RESERVATIONS = 1 << 1,
+    WHERE_BLOCKS = 1 << 2,
+    WHERE_CLIENTS = 1 << 3,
+    WHERE_NAMES = 1 << 4,
+    WHERE_EVENTS = 1 << 5,
+    WHERE_EVERY_LIST = (1 << 6) - 1,
+};
+
+/* The parameters that a route accepts. A request with any other query argument or body member is
+ * rejected. */
 struct api_takes {
     const char *arguments[API_ARGUMENTS_MAX]; /* query arguments */
     const char *flags[API_MEMBERS_MAX];       /* boolean members of the optional JSON body */
     const char *texts[API_MEMBERS_MAX];
-    size_t body_max; /* limit of a body that the handler parses itself, or 0 */
-    bool is_kea;     /* speaks Kea's control API (kea_http.h) */
+    size_t body_max;       /* limit of a body that the handler parses itself, or 0 */
+    enum where_list where; /* it also takes the keys of this list; or 0 */
+    bool is_page; /* for a browser, which brings any arguments that another site has added */
+    bool is_kea;  /* speaks Kea's control API (kea_http.h) */
 };
 
 #define TAKES_NOTHING { .body_max = 0 }

@@ -17,6 +17,7 @@
 #include "base/printable.h"
 #include "base/priority.h"
 #include "base/strbuf.h"
+#include "server/manage/admin/http/arguments.h"
 #include "server/manage/admin/http/browser.h"
 #include "server/manage/admin/http/certificate.h"
 #include "server/manage/admin/http/connections.h"
@@ -199,60 +200,7 @@ static void refuse_route(struct http_answer *answer, const char *path)
     }
 }
 
-/* --- query arguments and JSON bodies --- */
-
-/* Returns the raw value of the first argument @name, which is also NULL if it has no `=`. */
-static const char *first_value(const struct http_request *request, const char *name, bool *ret_has)
-{
-    const char *value = NULL;
-    size_t n = 0;
-
-    *ret_has =
-        MHD_lookup_connection_value_n(
-            request->connection, MHD_GET_ARGUMENT_KIND, name, strlen(name), &value, &n) == MHD_YES;
-    return value;
-}
-
-const char *http_argument(const struct http_request *request, const char *name)
-{
-    bool is_there = false;
-    const char *value = first_value(request, name, &is_there);
-
-    return is_there && value == NULL ? "" : value;
-}
-
-unsigned http_n_arguments(const struct http_request *request)
-{
-    int n = MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, NULL, NULL);
-
-    return n < 0 ? 0 : (unsigned)n;
-}
-
-struct unknown_argument {
-    bool (*is_known)(const char *name);
-    const char *name;
-};
-
-static enum MHD_Result find_unknown_argument(
-    void *data, enum MHD_ValueKind kind, const char *name, const char *value)
-{
-    struct unknown_argument *u = data;
-
-    (void)kind;
-    (void)value;
-    u->name = u->is_known(name) ? NULL : name;
-    return u->name == NULL ? MHD_YES : MHD_NO;
-}
-
-const char *http_unknown_argument(
-    const struct http_request *request, bool (*is_known)(const char *name))
-{
-    struct unknown_argument u = { .is_known = is_known };
-
-    (void)MHD_get_connection_values(
-        request->connection, MHD_GET_ARGUMENT_KIND, find_unknown_argument, &u);
-    return u.name;
-}
+/* --- JSON bodies --- */
 
 json_t *http_json_body(const struct http_request *request, struct http_answer *answer)
 {
@@ -280,59 +228,6 @@ json_t *http_json_body(const struct http_request *request, struct http_answer *a
 }
 
 /* --- validation of modifying requests --- */
-
-static bool is_known(const struct http_route *route, const char *argument)
-{
-    for (unsigned i = 0; i < API_ARGUMENTS_MAX && route->takes.arguments[i] != NULL; i++) {
-        /* case-insensitive, as libmicrohttpd's own lookup is */
-        if (strcasecmp(route->takes.arguments[i], argument) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-struct argument_check {
-    const struct http_request *request;
-    const struct http_route *route;
-    const char *name, *fault; /* of the first invalid argument */
-};
-
-static enum MHD_Result check_argument(
-    void *data, enum MHD_ValueKind kind, const char *name, const char *value)
-{
-    struct argument_check *j = data;
-    bool is_there = false;
-
-    (void)kind;
-    j->name = name;
-    if (!is_known(j->route, name)) {
-        j->fault = "this request does not know it";
-    } else if (first_value(j->request, name, &is_there) != value) {
-        j->fault = "it is there twice";
-    }
-    return j->fault == NULL ? MHD_YES : MHD_NO;
-}
-
-static void refuse_argument(struct http_answer *answer, const struct argument_check *j)
-{
-    char name[64];
-    char detail[256];
-    struct strbuf text = strbuf_of(detail, sizeof detail);
-
-    strbuf_printf(
-        &text,
-        "%s: %s; nothing is changed; expected ",
-        printable(bytes_of_text(j->name), name, sizeof name),
-        j->fault);
-    for (unsigned i = 0; i < API_ARGUMENTS_MAX && j->route->takes.arguments[i] != NULL; i++) {
-        strbuf_printf(&text, "%s%s", i > 0 ? ", " : "", j->route->takes.arguments[i]);
-    }
-    if (j->route->takes.arguments[0] == NULL) {
-        strbuf_printf(&text, "none");
-    }
-    http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
-}
 
 static bool is_in(const char *const names[API_MEMBERS_MAX], const char *name)
 {
@@ -402,25 +297,14 @@ static bool read_object(
     return json_is_object(request->object);
 }
 
-/*
- * Checks that a modifying request has only arguments and body members that @route accepts, so that
- * a misspelt dry-run changes nothing. Returns false with @answer filled in. The caller frees
- * request->object.
- */
-static bool check_change(
+/* Checks that a request has only the arguments and body members that @route accepts. Returns false
+ * with @answer filled in. The caller frees request->object. */
+static bool check_request(
     struct http_request *request, const struct http_route *route, struct http_answer *answer)
 {
-    struct argument_check j = { .request = request, .route = route };
-
-    if (strcmp(route->method, "GET") == 0 || route->role == ROLE_READ) {
-        return true;
-    }
-    (void)MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, check_argument, &j);
-    if (j.fault != NULL) {
-        refuse_argument(answer, &j);
-        return false;
-    }
-    return route->takes.body_max > 0 || read_object(request, route, answer);
+    return http_check_arguments(request, route, answer) &&
+           (strcmp(route->method, "GET") == 0 || route->takes.body_max > 0 ||
+            read_object(request, route, answer));
 }
 
 /* --- responses --- */
@@ -748,7 +632,7 @@ static enum MHD_Result answer_request(
             body_max(in->route));
     } else {
         (void)http_match(in->route->path, path, request.captures);
-        if (check_change(&request, in->route, &answer)) {
+        if (check_request(&request, in->route, &answer)) {
             h->dispatch(in->route, &request, &answer);
         }
         json_decref(request.object);

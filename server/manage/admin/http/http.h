@@ -111,13 +111,6 @@ const char *http_check_origin(struct MHD_Connection *connection, bool is_change)
 const char *http_argument(const struct http_request *request, const char *name);
 const char *http_header(const struct http_request *request, const char *name);
 
-/* Returns the number of query arguments, including repeated ones. */
-unsigned http_n_arguments(const struct http_request *request);
-
-/* Returns the name of the first query argument that @is_known rejects (borrowed), or NULL. */
-const char *http_unknown_argument(
-    const struct http_request *request, bool (*is_known)(const char *name));
-
 /* Fills in an answer of type application/json from @json_take. */
 void http_answer_json(struct http_answer *answer, unsigned status, json_t *json_take);
 

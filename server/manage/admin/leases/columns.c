@@ -23,6 +23,26 @@ const char *lease_column_name(enum lease_column column)
     return names[column];
 }
 
+enum lease_column lease_column_of(const char *name)
+{
+    unsigned column = 0;
+
+    while (column < LEASE_COLUMN_COUNT) {
+        const char *a = lease_column_name((enum lease_column)column);
+        const char *b = name;
+
+        while (*a != '\0' && (*a == *b || (*a == '_' && *b == '-'))) {
+            a++;
+            b++;
+        }
+        if (*a == '\0' && *b == '\0') {
+            break;
+        }
+        column++;
+    }
+    return (enum lease_column)column;
+}
+
 bool lease_column_is_of(enum lease_column column, unsigned families)
 {
     static const uint8_t of[] = {

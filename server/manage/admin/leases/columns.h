@@ -26,6 +26,9 @@ enum lease_column {
 /* Returns the column's name in the view, such as "hw_address". */
 const char *lease_column_name(enum lease_column column);
 
+/* Returns the column for a name like "hw-address", or LEASE_COLUMN_COUNT. */
+enum lease_column lease_column_of(const char *name);
+
 enum lease_family { LEASE_IPV4 = 1, LEASE_IPV6 = 2 };
 
 /* Returns true if the column exists in one of @families, a mask of enum lease_family. */

@@ -1,31 +1,12 @@
 #ifndef SERVER_ADMIN_LEASES_LEASE_FILTER_H
 #define SERVER_ADMIN_LEASES_LEASE_FILTER_H
 
-#include "proto/identifier.h"
-#include "server/manage/admin/leases/address.h"
-#include "server/manage/admin/leases/columns.h"
+#include "server/manage/admin/leases/where.h"
 
-/*
- * Parses the filter, sort and paging arguments of GET /v1/leases. Pure.
- *
- * A filter key is a column name with hyphens, and its value is what the column must equal. `*` is a
- * wildcard. Values without a wildcard are validated strictly.
- */
+/* Parses the selection, sort and paging arguments of GET /v1/leases. Pure. */
 enum {
-    LEASE_FILTER_VALUE_MAX = 520, /* fits a client ID in hex */
-    LEASE_FILTER_KEYS_MAX = 8,
     LEASE_FILTER_SEARCH_MAX = 401, /* fits any domain name, and any DUID with colons */
-    LEASE_FILTER_ERROR_MAX = 480,
     LEASE_FILTER_LIMIT_DEFAULT = 1000,
-};
-
-struct lease_condition {
-    enum lease_column column;
-    bool is_pattern;
-    char value[LEASE_FILTER_VALUE_MAX]; /* normalized to the column's format */
-    struct lease_address address;       /* the value as an address, if it is one */
-    /* the value as a relay agent ID: 0x... also matches one shown as text */
-    struct identifier agent_id;
 };
 
 /* The position of a lease in the requested order: its sort key, then its address. Also the paging
@@ -38,15 +19,13 @@ struct lease_rank {
 };
 
 struct lease_filter {
-    unsigned n;
-    struct lease_condition conditions[LEASE_FILTER_KEYS_MAX];
+    struct where where;
     char search
         /* substring of an address, MAC address, host name, network or state */
         [LEASE_FILTER_SEARCH_MAX];
     enum lease_column sort;
     bool is_backward, has_after;
     unsigned families;       /* mask of enum lease_family from `family`; 0: not given */
-    bool is_about_v6;        /* a key or a value applies only to IPv6 */
     bool is_for_held;        /* excludes leases that have ended */
     unsigned limit;          /* 0: the default */
     struct lease_rank after; /* cursor: `next` of the previous page */
@@ -54,13 +33,12 @@ struct lease_filter {
 
 struct lease_filter_key {
     const char *name;
+    bool (*set)(struct lease_filter *f, const char *value);
     const char *expected;
 };
 
-/* All keys, terminated by a NULL name. */
+/* The keys beside those of the selection, terminated by a NULL name. */
 extern const struct lease_filter_key lease_filter_keys[];
-
-bool lease_filter_has(const char *key);
 
 /* Returns the families to search: those given, else IPv6 if a key or value implies it, else
  * IPv4. */
@@ -72,24 +50,13 @@ bool lease_filter_reads(const struct lease_filter *f, enum lease_column column);
 /* Parses "4", "6" or "all" into a mask of enum lease_family. Returns 0 for anything else. */
 unsigned lease_families_parse(const char *text);
 
-/* Writes the message for an unknown @key, with the closest match or the list of all keys. Returns
- * @error. */
-const char *lease_filter_unknown(const char *key, char error[LEASE_FILTER_ERROR_MAX]);
-
 /* Applies one query argument to @f. Returns false, with a message in @error, for an unknown key or
  * an invalid value. */
 bool lease_filter_set(
-    struct lease_filter *f, const char *key, const char *value, char error[LEASE_FILTER_ERROR_MAX]);
-
-/* Returns true if @column is matched case-insensitively. Its conditions are then in lower case. */
-bool lease_filter_ignores_case(enum lease_column column);
+    struct lease_filter *f, const char *key, const char *value, char error[WHERE_ERROR_MAX]);
 
 /* Returns true for a `hostname` condition with a dot, which also matches the lease's DNS name. */
-bool lease_condition_may_be_dns_name(const struct lease_condition *c);
-
-/* Matches a shell pattern with `*`, `?` and `[set]`. Only sets use fnmatch(), which is ten times
- * slower. */
-bool lease_pattern_matches(const char *pattern, const char *text);
+bool lease_condition_may_be_dns_name(const struct where_condition *c);
 
 /* Formats a cursor for `after`: "192.168.1.5", preceded by the sort key in hex and "@" if there is
  * one. Returns @out. */

@@ -12,30 +12,17 @@
 bool lease_list_read_filter(
     const struct http_request *request, struct http_answer *answer, struct lease_filter *f)
 {
-    char error[LEASE_FILTER_ERROR_MAX];
-    unsigned n = 0;
+    char error[WHERE_ERROR_MAX];
 
     for (const struct lease_filter_key *k = lease_filter_keys; k->name != NULL; k++) {
         const char *text = http_argument(request, k->name);
 
-        n += text != NULL;
         if (text != NULL && !lease_filter_set(f, k->name, text, error)) {
             http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
             return false;
         }
     }
-    if (n != http_n_arguments(request)) {
-        const char *unknown = http_unknown_argument(request, lease_filter_has);
-
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            unknown == NULL ? "expected each key once at most"
-                            : lease_filter_unknown(unknown, error),
-            NULL);
-        return false;
-    }
-    return true;
+    return where_read(request, answer, WHERE_LEASES, &f->where);
 }
 
 static json_t *names(unsigned families)
@@ -129,18 +116,13 @@ static char *page_text(
     return text;
 }
 
-struct beside {
-    struct lease_names names;
-    struct block_table *noted;
-};
-
 /* Searches and serializes the page under the cache's lock. Returns NULL with @answer filled in, or
  * when out of memory. */
 static char *search_page(
     const struct http_request *request,
     struct http_answer *answer,
     const struct lease_list *l,
-    const struct beside *beside)
+    const struct lease_beside *beside)
 {
     struct lease_page page;
     char *text = NULL;
@@ -150,7 +132,7 @@ static char *search_page(
         handler_query_error(answer, ROWS_BUSY, NULL);
         return NULL;
     }
-    if (lease_search(request->leases, &l->filter, &beside->names, beside->noted, &page) == 0) {
+    if (lease_search(request->leases, &l->filter, beside, &page) == 0) {
         json_t *dns_names = dns_names_of(request, answer, &page);
 
         text = dns_names == NULL ? NULL : page_text(l, &page, dns_names);
@@ -165,14 +147,15 @@ static char *search_page(
 static int read_beside(
     const struct http_request *request,
     const struct lease_filter *f,
-    struct beside *ret_beside,
+    struct lease_beside *ret_beside,
     char error[QUERY_ERROR_MAX])
 {
     const bool has_all_names = lease_filter_reads(f, LEASE_COLUMN_DNS_NAME);
+    const struct where_condition *tag = where_find(&f->where, WHERE_TAG);
     char name[TEXT_HOST_NAME_MAX];
     int r = 0;
 
-    if (!has_all_names && f->search[0] == '\0') {
+    if (!has_all_names && f->search[0] == '\0' && tag == NULL) {
         return 0;
     }
     if (query_gate_enter(request->gate) != 0) {
@@ -185,6 +168,9 @@ static int read_beside(
     if (r == 0 && f->search[0] != '\0') {
         r = noted_clients_read(&ret_beside->noted, request->database, f->search, error);
     }
+    if (r == 0 && tag != NULL) {
+        r = tagged_clients_read(&ret_beside->tagged, request->database, tag, error);
+    }
     query_gate_leave(request->gate);
     return r;
 }
@@ -192,7 +178,7 @@ static int read_beside(
 void lease_list_answer(
     const struct http_request *request, struct http_answer *answer, const struct lease_list *l)
 {
-    struct beside beside = { .noted = NULL };
+    struct lease_beside beside = { .noted = NULL };
     char error[QUERY_ERROR_MAX] = "";
     int r = read_beside(request, &l->filter, &beside, error);
     char *text = r == 0 ? search_page(request, answer, l, &beside) : NULL;
@@ -204,6 +190,7 @@ void lease_list_answer(
     }
     lease_names_deinit(&beside.names);
     (void)block_table_free(beside.noted);
+    (void)block_table_free(beside.tagged);
 }
 
 void api_list_leases(const struct http_request *request, struct http_answer *answer)

@@ -14,7 +14,7 @@ struct lease_list {
 };
 
 /* Adds the query arguments of @request to @f. Returns false, with 400 in @answer, if one is
- * unknown, repeated or invalid. */
+ * invalid. */
 bool lease_list_read_filter(
     const struct http_request *request, struct http_answer *answer, struct lease_filter *f);
 

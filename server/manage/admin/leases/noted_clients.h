@@ -1,7 +1,7 @@
 #ifndef SERVER_ADMIN_LEASES_NOTED_CLIENTS_H
 #define SERVER_ADMIN_LEASES_NOTED_CLIENTS_H
 
-#include "storage/db/query.h"
+#include "server/manage/admin/leases/where.h"
 #include "storage/settings/block_table.h"
 
 /*
@@ -14,6 +14,13 @@ int noted_clients_read(
     struct block_table **ret_clients,
     const char *database,
     const char *search,
+    char error[QUERY_ERROR_MAX]);
+
+/* Likewise, the clients that have a reservation with @tag. */
+int tagged_clients_read(
+    struct block_table **ret_clients,
+    const char *database,
+    const struct where_condition *tag,
     char error[QUERY_ERROR_MAX]);
 
 #endif

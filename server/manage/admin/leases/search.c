@@ -10,7 +10,7 @@
 struct search {
     const struct lease_filter *filter;
     const struct block_table *noted; /* NULL if it is empty */
-    const struct lease_names *lease_names;
+    const struct lease_beside *beside;
     struct search_term term;
     struct instant now;
 
@@ -46,41 +46,18 @@ static struct lease_cell cell_of(
     }
 
     struct lease_address address = address_of(c);
-    struct bytes name = lease_names_find(s->lease_names, &address);
+    struct bytes name = lease_names_find(&s->beside->names, &address);
 
     return (struct lease_cell){ .kind = name.n == 0 ? LEASE_CELL_NONE : LEASE_CELL_TEXT,
                                 .bytes = name };
 }
 
-static bool cell_meets(const struct lease_condition *c, struct lease_cell cell)
+bool lease_meets(const struct where_condition *c, struct lease_cell cell, const struct lease_v6 *v6)
 {
-    char text[LEASE_CELL_TEXT_MAX];
-    size_t n = lease_cell_text(&cell, text);
-
-    if (cell.kind == LEASE_CELL_NONE) {
-        return false;
+    if (c->key == WHERE_ADDRESS && lease_address_is_v6(&c->address)) { /* the cell has no length */
+        return v6 != NULL && prefix6_overlaps(c->address.v6, v6->prefix);
     }
-    if (cell.kind == LEASE_CELL_TEXT && lease_filter_ignores_case(c->column)) {
-        for (size_t i = 0; i < n; i++) {
-            text[i] = ascii_lower(text[i]);
-        }
-    }
-    if (c->is_pattern) {
-        return lease_pattern_matches(c->value, text);
-    }
-    return strcmp(c->value, text) == 0 ||
-           (c->agent_id.n > 0 && bytes_equal(identifier_bytes(&c->agent_id), cell.bytes));
-}
-
-static bool meets(
-    const struct search *s, const struct lease_condition *c, const struct candidate *of)
-{
-    if (c->column == LEASE_COLUMN_ADDRESS && lease_address_is_v6(&c->address)) {
-        return of->v6 != NULL && prefix6_overlaps(c->address.v6, of->v6->prefix);
-    }
-    return cell_meets(c, cell_of(s, c->column, of)) ||
-           (lease_condition_may_be_dns_name(c) &&
-            cell_meets(c, cell_of(s, LEASE_COLUMN_DNS_NAME, of)));
+    return where_meets_cell(c, cell);
 }
 
 static bool is_noted(const struct block_table *noted, const struct candidate *c)
@@ -92,6 +69,17 @@ static bool is_noted(const struct block_table *noted, const struct candidate *c)
                                block_table_of_address(noted, l->address) != NULL;
 }
 
+static bool meets(
+    const struct search *s, const struct where_condition *c, const struct candidate *of)
+{
+    if (c->key == WHERE_TAG) {
+        return is_noted(s->beside->tagged, of);
+    }
+    return lease_meets(c, cell_of(s, c->column, of), of->v6) ||
+           (lease_condition_may_be_dns_name(c) &&
+            where_meets_cell(c, cell_of(s, LEASE_COLUMN_DNS_NAME, of)));
+}
+
 static bool is_wanted(const struct search *s, const struct candidate *c)
 {
     const struct lease *l = c->lease;
@@ -99,8 +87,8 @@ static bool is_wanted(const struct search *s, const struct candidate *c)
     if (s->filter->is_for_held && !lease_period_is_held(&l->period, s->now)) {
         return false;
     }
-    for (unsigned i = 0; i < s->filter->n; i++) {
-        if (!meets(s, &s->filter->conditions[i], c)) {
+    for (unsigned i = 0; i < s->filter->where.n; i++) {
+        if (!meets(s, &s->filter->where.conditions[i], c)) {
             return false;
         }
     }
@@ -218,12 +206,12 @@ static uint32_t scan_family(
 int lease_search(
     const struct lease_cache *cache,
     const struct lease_filter *f,
-    const struct lease_names *lease_names,
-    const struct block_table *noted,
+    const struct lease_beside *beside,
     struct lease_page *ret_page)
 {
+    const struct block_table *noted = beside->noted;
     struct search s = { .filter = f,
-                        .lease_names = lease_names,
+                        .beside = beside,
                         .noted = noted != NULL && block_table_count(noted) > 0 ? noted : NULL,
                         .now = lease_cache_time(cache),
                         .limit = f->limit == 0 ? LEASE_FILTER_LIMIT_DEFAULT : f->limit };
@@ -233,8 +221,7 @@ int lease_search(
         return ERR_NOMEM;
     }
     search_term_init(f->search, &s.term);
-    s.term.lease_names =
-        s.term.may_be_dns_name && lease_names != NULL && lease_names->n > 0 ? lease_names : NULL;
+    s.term.lease_names = s.term.may_be_dns_name && beside->names.n > 0 ? &beside->names : NULL;
     for (enum lease_family family = LEASE_IPV4; family <= LEASE_IPV6; family++) {
         ret_page->n_all +=
             (lease_filter_families(f) & family) == 0 ? 0 : scan_family(&s, cache, family);

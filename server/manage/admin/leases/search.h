@@ -25,14 +25,22 @@ struct found_lease {
     const struct subnet_label *subnet;
 };
 
-/* Searches @cache, which the caller has entered. @lease_names is required if @f uses `dns_name`.
- * The leases of @noted (noted_clients.h), which may be NULL, match the search term too. Returns 0
- * or ERR_NOMEM. */
+/* What a filter may need besides the leases. noted_clients.h reads the two sets. */
+struct lease_beside {
+    struct lease_names names;   /* if it uses `dns_name` */
+    struct block_table *noted;  /* the clients that match its search term too, or NULL */
+    struct block_table *tagged; /* those that have its tag */
+};
+
+/* Returns whether a lease meets @c, where @cell is its value of c->column. */
+bool lease_meets(
+    const struct where_condition *c, struct lease_cell cell, const struct lease_v6 *v6);
+
+/* Searches @cache, which the caller has entered. Returns 0 or ERR_NOMEM. */
 int lease_search(
     const struct lease_cache *cache,
     const struct lease_filter *f,
-    const struct lease_names *lease_names,
-    const struct block_table *noted,
+    const struct lease_beside *beside,
     struct lease_page *ret_page);
 void lease_page_deinit(struct lease_page *p);
 

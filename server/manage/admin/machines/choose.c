@@ -183,7 +183,7 @@ static bool is_in_network(const struct scan *s, const struct machine *m, const s
 {
     struct machine_summary f;
 
-    if (s->query->network == NULL) {
+    if (s->network == NULL) {
         return true;
     }
     if (single != NULL) {
@@ -191,7 +191,8 @@ static bool is_in_network(const struct scan *s, const struct machine *m, const s
     } else {
         f = scan_summary(s, m);
     }
-    return bytes_equal(f.network, bytes_of_text(s->query->network));
+    return where_meets_cell(
+        s->network, (struct lease_cell){ .kind = LEASE_CELL_TEXT, .bytes = f.network });
 }
 
 /* Flattened, so that the compiler reads only the fields of a lease that are used. */
@@ -206,6 +207,9 @@ __attribute__((flatten)) static void consider(
     struct lease l;
 
     if (ref == 0 || (is_single && s->query->id != NULL)) { /* a match by ID always has a record */
+        return;
+    }
+    if (s->unmet != NULL && s->unmet[group] != 0) {
         return;
     }
     if (is_single) {
@@ -265,5 +269,13 @@ json_t *scan_choose(struct scan *s)
     }
     free(c.at);
     return json_pack(
-        "{s:I, s:o, s:o}", "total", (json_int_t)c.total, "counts", counts, "machines", page);
+        "{s:I, s:o, s:o, s:o}",
+        "total",
+        (json_int_t)c.total,
+        "next",
+        end < c.total ? json_integer((json_int_t)end) : json_null(),
+        "counts",
+        counts,
+        "machines",
+        page);
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/leases/where.h"
 
 /*
  * /v1/machines: one entry per device, merged from leases, reservations, the deny list and refused
@@ -40,11 +41,11 @@ enum machine_order {
 };
 
 struct machine_query {
-    const char *search;  /* term shorter than LEASE_FILTER_SEARCH_MAX; NULL: all */
-    const char *id;      /* instead: an address, MAC address, client ID or DUID */
-    unsigned is;         /* required flags of enum machine_is */
-    unsigned is_not;     /* flags that exclude a machine */
-    const char *network; /* required network; NULL: any */
+    const char *search; /* term shorter than LEASE_FILTER_SEARCH_MAX; NULL: all */
+    const char *id;     /* instead: an address, MAC address, client ID or DUID */
+    unsigned is;        /* required flags of enum machine_is */
+    unsigned is_not;    /* flags that exclude a machine */
+    struct where where;
     enum machine_order order;
     bool is_backward;
     /* When a machine was first seen may then be wrong. No search depends on that, and the first

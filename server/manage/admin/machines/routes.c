@@ -55,7 +55,6 @@ static bool read_page(
     const char *limit = http_argument(request, "limit");
 
     q->search = http_argument(request, "search");
-    q->network = http_argument(request, "network");
     if ((offset != NULL && !values_parse_number(offset, UINT32_MAX, &q->offset)) ||
         (limit != NULL && (!values_parse_number(limit, PAGE_MAX, &q->limit) || q->limit == 0)) ||
         (q->search != NULL && strlen(q->search) >= LEASE_FILTER_SEARCH_MAX)) {
@@ -65,7 +64,7 @@ static bool read_page(
             "characters");
         return false;
     }
-    return true;
+    return where_read(request, answer, WHERE_CLIENTS, &q->where);
 }
 
 static bool read_flags(
@@ -273,6 +272,7 @@ void api_search(const struct http_request *request, struct http_answer *answer)
     json_t *address = q.search == NULL ? NULL : find_address(request, answer, q.search);
     json_t *found = address == NULL ? NULL : machines_find(request, answer, &q);
 
+    (void)json_object_del(found, "next"); /* it has no pages */
     (void)json_object_set(found, "address", address);
     (void)json_object_set(found, "networks", q.networks);
     answer_found(answer, found);

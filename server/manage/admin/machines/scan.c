@@ -85,7 +85,7 @@ void scan_lease_summary(
     ret->client = l->client_key;
     ret->address = (m->is & MACHINE_LEASED) != 0 ? l->address : IP4_ANY;
     ret->address6 = (m->is & MACHINE_LEASED6) != 0 && v6 != NULL ? &v6->prefix : NULL;
-    ret->network = order == MACHINES_BY_NETWORK || s->query->network != NULL || m->extra != NULL
+    ret->network = order == MACHINES_BY_NETWORK || s->network != NULL || m->extra != NULL
                        ? network_of(s, l, v6)
                        : bytes_of(NULL, 0);
     ret->port = bytes_of(NULL, 0);
@@ -500,6 +500,10 @@ static int scan_all(
         return ERR_NOMEM;
     }
     merge_all(s, &selector);
+    r = scan_select(s, database, error);
+    if (r != 0) {
+        return r;
+    }
     *ret_found = scan_choose(s);
     r = *ret_found == NULL || s->arena.is_exhausted ? ERR_NOMEM : scan_fill_in(s, database, error);
     return s->arena.is_exhausted ? ERR_NOMEM : r;
@@ -513,6 +517,7 @@ int scan_run(
     char error[QUERY_ERROR_MAX])
 {
     s->cache = cache;
+    s->network = where_find(&s->query->where, WHERE_NETWORK);
     s->n_slots4 = lease_cache_slots4(cache);
     s->client_index = lease_cache_client_index(cache);
     s->now_ms = s->refused->now.ms;

@@ -77,9 +77,12 @@ struct scan {
     bool is_in_network; /* the term occurs in the name of a network */
     /* By group: the number of its record; or REF_IS_SINGLE and the slot of its only lease; or 0. */
     uint32_t *group_refs;
-    struct slots machines; /* the records */
-    struct machine spare;  /* returned instead of a record when out of memory */
-    uint8_t *on_page;      /* a bit for each group: faster to scan than `group_refs` */
+    struct slots machines;                 /* the records */
+    struct machine spare;                  /* returned instead of a record when out of memory */
+    const struct where_condition *network; /* of the query, or NULL */
+    uint8_t
+        *unmet; /* by group: a bit for each other condition that it fails; NULL: there is none */
+    uint8_t *on_page; /* a bit for each group: faster to scan than `group_refs` */
 };
 
 /* The fields that a list shows and sorts by. All are borrowed, and empty if unknown. */
@@ -155,6 +158,9 @@ static inline bool scan_is_active(const struct scan *s, const struct lease *l)
 struct machine *scan_find_holder(struct scan *s);
 struct machine *scan_find_holder6(struct scan *s, struct machine *owner);
 struct machine *scan_find_by_identifier(struct scan *s, const char *hex);
+
+/* select.c: sets s->unmet. Returns 0, ERR_* or a query_outcome. */
+int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX]);
 
 /* choose.c: returns the result of machines_find(), still without the machines' details, or NULL
  * when out of memory. */

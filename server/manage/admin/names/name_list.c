@@ -4,17 +4,27 @@
 #include "base/strbuf.h"
 #include "server/config/values.h"
 #include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/leases/where.h"
 
 /* GET /v1/names: a page of the view `names`. */
 
 enum {
     SEARCH_MAX = 400,
-    WHERE_MAX = 512 + 4 * SEARCH_MAX, /* has the term twice, in hex */
+    WHERE_MAX = 512 + WHERE_SQL_MAX + 4 * SEARCH_MAX, /* has the term twice, in hex */
 };
 
 struct page {
     uint64_t offset, limit;
+    struct where selection;
     char where[WHERE_MAX];
+};
+
+static const char *const tests[WHERE_KEY_COUNT] = {
+    [WHERE_TAG] = "machine IN " WHERE_TAGGED " OR address IN " WHERE_TAGGED,
+    [WHERE_HW_ADDRESS] = "instr(machine, ':') AND meets(#, machine)",
+    [WHERE_CLIENT_ID] = "NOT instr(machine, ':') AND meets(#, machine)",
+    [WHERE_DUID] = "NOT instr(machine, ':') AND meets(#, machine)",
+    [WHERE_HOSTNAME] = "meets(#, name, name || '.' || zone)",
 };
 
 /* Writes @term as an SQL expression in lower case. In hex it needs no escaping. */
@@ -52,10 +62,12 @@ static bool read_page(
         http_problem(answer, MHD_HTTP_BAD_REQUEST, error, NULL);
         return false;
     }
-    if (!handler_read_flag(request, answer, "records", &only_records)) {
+    if (!handler_read_flag(request, answer, "records", &only_records) ||
+        !where_read(request, answer, WHERE_NAMES, &ret_page->selection)) {
         return false;
     }
     strbuf_printf(&where, "WHERE %s", only_records ? "source = 'record'" : "1");
+    where_write_sql(&ret_page->selection, tests, &where);
     if (term.n > 0) { /* the second test finds a MAC address that is written with hyphens */
         strbuf_printf(
             &where,
@@ -70,7 +82,7 @@ static bool read_page(
 
 void api_list_names(const struct http_request *request, struct http_answer *answer)
 {
-    struct page page;
+    struct page page = { .offset = 0 };
     struct rows rows;
     char sql[WHERE_MAX + 256];
     char next[32];
@@ -88,7 +100,9 @@ void api_list_names(const struct http_request *request, struct http_answer *answ
         (unsigned long long)page.limit + 1,
         (unsigned long long)page.offset);
 
-    const struct query_limits limits = { .rows = (uint32_t)page.limit, .ms = ROWS_LEASES_MS };
+    const struct query_limits limits = { .rows = (uint32_t)page.limit,
+                                         .ms = ROWS_LEASES_MS,
+                                         .test = where_test(&page.selection) };
     int r = handler_run_gated(request, sql, &limits, ROWS_AS_OBJECTS, &rows);
 
     if (r != 0) {

@@ -38,7 +38,7 @@ void api_list_prefixes(const struct http_request *request, struct http_answer *a
     static const struct call_task task = { collect_pools, NULL };
     static const struct status empty;
     struct lease_list l = { .member = "prefixes" };
-    char error[LEASE_FILTER_ERROR_MAX];
+    char error[WHERE_ERROR_MAX];
 
     (void)lease_filter_set(&l.filter, "kind", "prefix", error);
     if (!lease_list_read_filter(request, answer, &l.filter)) {

@@ -13,11 +13,6 @@
 /* The handlers for blocks (deny list entries) of clients and addresses, and for labels (operators'
  * names for clients), which identify a client in the same way. */
 
-void api_list_blocks(const struct http_request *request, struct http_answer *answer)
-{
-    handler_answer_list(request, answer, "SELECT * FROM blocks ORDER BY kind, value", "blocks");
-}
-
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     (void)call; /* the handler has already built the command */

@@ -7,6 +7,7 @@
 #include "server/import/rsc_script.h"
 #include "server/manage/admin/reservations/reservation_csv_write.h"
 #include "server/manage/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_select.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
 
 /* /v1/reservations:export: lists the reservations without loss, in the form of network.yaml. */
@@ -81,7 +82,8 @@ static void answer_page(
     scan.visit = add_row;
     scan.data = &page;
 
-    const bool is_read = reservations_scan(request, answer, &scan, PAGE_ROWS);
+    const bool is_read =
+        reservations_scan(request, answer, &scan, scan.only == NULL ? PAGE_ROWS : SIZE_MAX);
     const bool is_whole = page.csv != NULL ? fclose(page.csv) == 0 : !wants_csv;
 
     if (is_read) {
@@ -136,6 +138,8 @@ void api_export_reservations(const struct http_request *request, struct http_ans
 {
     const char *after = http_argument(request, "after");
     struct reservation_scan scan = { .version = 0 };
+    struct selected_reservations selected = { .n = 0 };
+    struct where where = { .n = 0 };
     bool only_added = false;
     bool wants_csv = false, is_for_spreadsheet = false, wants_script = false;
 
@@ -150,8 +154,14 @@ void api_export_reservations(const struct http_request *request, struct http_ans
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "after: expected the next of a page", NULL);
         return;
     }
+    if (!where_read(request, answer, WHERE_RESERVATIONS, &where) ||
+        (where.n > 0 && !reservations_select(request, answer, &where, &selected))) {
+        return;
+    }
+    scan.only = where.n > 0 ? &selected : NULL;
     if (query_gate_enter(request->gate) != 0) {
         handler_query_error(answer, ROWS_BUSY, NULL);
+        free(selected.at);
         return;
     }
     if (wants_script) {
@@ -160,4 +170,5 @@ void api_export_reservations(const struct http_request *request, struct http_ans
         answer_page(request, answer, scan, wants_csv || is_for_spreadsheet, is_for_spreadsheet);
     }
     query_gate_leave(request->gate);
+    free(selected.at);
 }

@@ -7,6 +7,7 @@
 
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/leases/address.h"
+#include "server/manage/admin/reservations/reservation_select.h"
 #include "storage/settings/network6.h"
 #include "storage/settings/reservation_id.h"
 #include "storage/settings/reservation_rules.h"
@@ -317,7 +318,8 @@ bool reservations_scan(
         }
         for (struct reservation_copy *r = c->at; is_good && r < c->at + c->n; r++) {
             is_good = reservation_decode(r->encoded, &call->arena, &r->single.value) == 0;
-            if (is_good) {
+            if (is_good &&
+                (scan->only == NULL || reservations_selected(scan->only, r->id) != NULL)) {
                 scan->visit(scan->data, r);
             }
         }

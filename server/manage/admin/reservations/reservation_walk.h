@@ -93,11 +93,14 @@ struct reservation_copy {
     struct bytes network; /* its name; empty for a global one */
 };
 
+struct selected_reservations;
+
 struct reservation_scan {
     struct reservation_cursor cursor;
     uint64_t version; /* of the settings that the cursor belongs to; 0 at the start */
     void (*visit)(void *data, const struct reservation_copy *copy); /* may not keep it */
     void *data;
+    const struct selected_reservations *only; /* it skips the others; NULL: none */
 };
 
 /* Visits up to @limit more reservations, which it fetches from the loop thread in small batches.

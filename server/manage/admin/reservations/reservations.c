@@ -10,6 +10,7 @@
 #include "server/manage/admin/reservations/change_set.h"
 #include "server/manage/admin/reservations/old_device.h"
 #include "server/manage/admin/reservations/reservation_json.h"
+#include "server/manage/admin/reservations/reservation_select.h"
 #include "server/services/json/member.h"
 
 /* The handlers of /v1/reservations. */
@@ -128,24 +129,14 @@ static void add_seen(const struct http_request *request, struct http_answer *ans
 
 void api_list_reservations(const struct http_request *request, struct http_answer *answer)
 {
-    const char *id = http_argument(request, "id");
-    struct reservation_name name = { .id = 0 };
+    struct where where = { .n = 0 };
     bool wants_seen = false;
-    char sql[96] = "SELECT * FROM reservations ORDER BY address_n";
 
-    if (!handler_read_flag(request, answer, "seen", &wants_seen)) {
+    if (!handler_read_flag(request, answer, "seen", &wants_seen) ||
+        !where_read(request, answer, WHERE_RESERVATIONS, &where)) {
         return;
     }
-    if (id != NULL && (!reservation_name_parse(id, &name) || name.id == 0)) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, "id: expected 16 hex digits", NULL);
-        return;
-    }
-    if (id != NULL) {
-        (void)snprintf(
-            sql, sizeof sql, "SELECT * FROM reservations WHERE id = '%016" PRIx64 "'", name.id);
-    }
-    /* The order is that of an index, so skipping earlier pages is cheap. */
-    handler_answer_list(request, answer, sql, "reservations");
+    reservations_answer_page(request, answer, &where);
     if (wants_seen && answer->status == MHD_HTTP_OK && answer->body != NULL) {
         add_seen(request, answer);
     }

@@ -6,6 +6,7 @@
 #include "proto/option/text.h"
 #include "proto/settings_codec.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/where_query.h"
 #include "server/services/json/member.h"
 
 /* A row of a response. The text form is not used, because its parser refuses some values that
@@ -65,11 +66,16 @@ static int take_page(const json_t *rows, struct arena *arena, struct added_list 
 int added_reservations_read(
     const struct ctl_line *line, struct arena *arena, struct added_list *list)
 {
-    char query[96] = "added=yes";
+    char query[CTL_QUERY_MAX] = "";
     const struct node_request request = { .route = REQUEST(export_reservations), .query = query };
     bool has_more = true;
     int exit = CTL_DONE;
 
+    if (line->n_where == 0) {
+        (void)snprintf(query, sizeof query, "added=yes");
+    } else if (!ctl_add_where(line, query, sizeof query)) { /* a selection is one page */
+        return CTL_USAGE;
+    }
     while (has_more && exit == CTL_DONE) {
         struct node_response answer;
 

@@ -5,7 +5,8 @@
 #include "proto/settings.h"
 #include "server/manage/ctl/common/command.h"
 
-/* Fetches the reservations that were added by command, exact to the octet. */
+/* Fetches the reservations that were added by command, exact to the octet. With --where it
+ * fetches those of the selection instead, also from the settings. */
 
 struct added {
     struct reservation value;

@@ -4,6 +4,8 @@
 
 #include "base/check.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/where_query.h"
+#include "server/services/json/member.h"
 
 enum { LISTING_COLUMNS_MAX = 10 };
 
@@ -68,18 +70,21 @@ int ctl_list_each(
     listing_row_handler *take,
     void *data)
 {
-    char query[32];
+    char query[CTL_QUERY_MAX], offset[24] = "";
     const struct node_request request = { .socket = ctl_socket(line),
                                           .route = kind->route,
                                           .query = query };
-    size_t offset = 0;
     bool has_more = true;
     int exit = CTL_DONE;
 
     while (exit == CTL_DONE && has_more) {
         struct node_response answer;
 
-        (void)snprintf(query, sizeof query, "offset=%zu", offset);
+        (void)snprintf(query, sizeof query, "%s", kind->query == NULL ? "" : kind->query);
+        if ((offset[0] != '\0' && !url_add_parameter(query, sizeof query, "offset", offset)) ||
+            !ctl_add_where(line, query, sizeof query)) {
+            return CTL_USAGE;
+        }
         exit = node_call(&request, NULL, &answer);
         if (exit == CTL_DONE) {
             const json_t *rows = json_object_get(answer.body, kind->member);
@@ -87,7 +92,7 @@ int ctl_list_each(
             exit = take_page(rows, take, data) ? CTL_DONE : CTL_REFUSED;
             has_more =
                 json_is_integer(json_object_get(answer.body, "next")) && json_array_size(rows) > 0;
-            offset += json_array_size(rows);
+            (void)snprintf(offset, sizeof offset, "%lld", member_number(answer.body, "next"));
             node_response_deinit(&answer);
         }
     }

@@ -4,10 +4,11 @@
 #include "server/manage/ctl/common/command.h"
 #include "server/manage/ctl/output/table.h"
 
-/* Fetches a paginated list from the API, and prints it as a table, CSV or JSON. */
+/* Fetches the rows of a list that --where selects, and prints them as a table, CSV or JSON. */
 
 struct listing_kind {
     const struct ctl_request *route;
+    const char *query;  /* what each request begins with, or NULL */
     const char *member; /* the array in the response: "reservations" */
     const char *const *headings;
     unsigned n_columns;

@@ -55,15 +55,19 @@ static size_t count_before(const struct added_list *list, struct bytes network, 
     return low;
 }
 
-/* Replaces the array *@at of *@n reservations by a copy with the @n_added of @added appended. */
+/* Replaces the array *@at of *@n reservations by a copy with the @n_added of @added appended. A
+ * selection has those of the settings among the added ones. */
 static void append(
-    struct arena *arena,
+    struct stored_reservations *stored,
     const struct reservation **at,
     unsigned *n,
     const struct added *added,
     size_t n_added)
 {
-    struct reservation *all = n_added == 0 ? NULL : arena_array(arena, *n + n_added, sizeof *all);
+    *n = stored->is_selection ? 0 : *n;
+
+    struct reservation *all =
+        n_added == 0 ? NULL : arena_array(&stored->arena, *n + n_added, sizeof *all);
 
     if (all == NULL) {
         return;
@@ -75,14 +79,15 @@ static void append(
     *n += (unsigned)n_added;
 }
 
-static void join_network(struct arena *arena, const struct added_list *list, struct network *n)
+static void join_network(
+    struct stored_reservations *stored, const struct added_list *list, struct network *n)
 {
     const struct bytes of_ipv4 = { .n = 0 };
-    struct subnet *subnets = arena_array(arena, n->n_subnets + 1u, sizeof *subnets);
+    struct subnet *subnets = arena_array(&stored->arena, n->n_subnets + 1u, sizeof *subnets);
     size_t from = count_before(list, n->name, 0);
     size_t to = count_before(list, n->name, UINT64_MAX);
 
-    append(arena, &n->ipv6.reservations, &n->ipv6.n_reservations, list->at + from, to - from);
+    append(stored, &n->ipv6.reservations, &n->ipv6.n_reservations, list->at + from, to - from);
     for (unsigned i = 0; subnets != NULL && i < n->n_subnets; i++) {
         struct subnet *s = &subnets[i];
 
@@ -92,7 +97,7 @@ static void join_network(struct arena *arena, const struct added_list *list, str
 
         from = count_before(list, of_ipv4, first);
         to = count_before(list, of_ipv4, first + (UINT64_C(1) << (32 - s->prefix.length)));
-        append(arena, &s->reservations, &s->n_reservations, list->at + from, to - from);
+        append(stored, &s->reservations, &s->n_reservations, list->at + from, to - from);
     }
     n->subnets = subnets == NULL ? n->subnets : subnets;
 }
@@ -102,7 +107,7 @@ static void join(struct stored_reservations *s, struct added_list *list)
     struct network *networks =
         arena_array(&s->arena, s->settings.n_networks + 1u, sizeof *networks);
 
-    if (networks == NULL || list->n == 0) {
+    if (networks == NULL) {
         return;
     }
     qsort(list->at, list->n, sizeof *list->at, by_scope);
@@ -113,14 +118,14 @@ static void join(struct stored_reservations *s, struct added_list *list)
         local.n--;
     }
     append(
-        &s->arena,
+        s,
         &s->settings.reservations,
         &s->settings.n_reservations,
         list->at + local.n,
         list->n - local.n);
     for (unsigned i = 0; i < s->settings.n_networks; i++) {
         networks[i] = s->settings.networks[i];
-        join_network(&s->arena, &local, &networks[i]);
+        join_network(s, &local, &networks[i]);
     }
     s->settings.networks = networks;
 }
@@ -181,7 +186,7 @@ int stored_reservations_read(const struct ctl_line *line, struct stored_reservat
 {
     struct added_list list = { .n = 0 };
 
-    *ret = (struct stored_reservations){ .file = NULL };
+    *ret = (struct stored_reservations){ .is_selection = line->n_where > 0 };
     arena_init(&ret->arena);
 
     int exit = ctl_need_settings(line, &ret->file);

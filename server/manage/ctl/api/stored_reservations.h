@@ -16,6 +16,7 @@ struct stored_reservations {
     struct settings settings;            /* the active ones, with added reservations merged in */
     const struct stored_reservation *at; /* all reservations, sorted by address */
     size_t n;
+    bool is_selection; /* only those of --where */
     struct settings_file *file;
     struct arena arena;
 };

@@ -5,13 +5,14 @@
 #include "base/own.h"
 #include "server/config/values.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/where_query.h"
 #include "server/manage/ctl/common/pause.h"
 #include "server/manage/ctl/output/event_text.h"
 #include "server/manage/ctl/output/table.h"
 
 /* `leasehold events`: lists past events, or follows new ones by polling the node. */
 
-enum { EVENTS_SHOWN = 50, EVENTS_PAGE = 1000, FOLLOW_MS = 500, EVENTS_QUERY_MAX = 1024 };
+enum { EVENTS_SHOWN = 50, EVENTS_PAGE = 1000, FOLLOW_MS = 500 };
 
 static const char *const headings[] = { "NUMBER", "TIME", "EVENT", "NODE", "WHAT" };
 
@@ -22,9 +23,10 @@ struct following {
     const char *time; /* start time, used until the first event arrives; NULL: none */
     uint32_t last;    /* fetch only the last so many events; 0: all after `since` */
     bool has_more;    /* the last page was not the end */
+    bool is_idle;     /* it was empty */
 };
 
-static bool make_query(const struct following *f, char query[EVENTS_QUERY_MAX])
+static bool make_query(const struct following *f, char query[CTL_QUERY_MAX])
 {
     const char *type = f->line->values[CTL_OPTION_TYPE];
     char number[24];
@@ -33,23 +35,23 @@ static bool make_query(const struct following *f, char query[EVENTS_QUERY_MAX])
     query[0] = '\0';
     (void)snprintf(number, sizeof number, "%llu", (unsigned long long)f->since);
     fits = url_add_parameter(
-        query, EVENTS_QUERY_MAX, "since", f->since == 0 && f->time != NULL ? f->time : number);
+        query, CTL_QUERY_MAX, "since", f->since == 0 && f->time != NULL ? f->time : number);
     if (f->last > 0) {
         (void)snprintf(number, sizeof number, "%u", f->last);
-        fits = fits && url_add_parameter(query, EVENTS_QUERY_MAX, "last", number);
+        fits = fits && url_add_parameter(query, CTL_QUERY_MAX, "last", number);
     }
     (void)snprintf(number, sizeof number, "%d", f->last > EVENTS_PAGE ? (int)f->last : EVENTS_PAGE);
-    fits = fits && url_add_parameter(query, EVENTS_QUERY_MAX, "limit", number);
+    fits = fits && url_add_parameter(query, CTL_QUERY_MAX, "limit", number);
     if (f->line->values[CTL_OPTION_AUDIT] != NULL) {
-        fits = fits && url_add_parameter(query, EVENTS_QUERY_MAX, "by", "people");
+        fits = fits && url_add_parameter(query, CTL_QUERY_MAX, "by", "people");
     }
-    return fits && (type == NULL || url_add_parameter(query, EVENTS_QUERY_MAX, "kind", type));
+    return fits && (type == NULL || url_add_parameter(query, CTL_QUERY_MAX, "kind", type));
 }
 
 /* Fetches the events after f->since, and advances f->since to the last of them. */
 static int fetch_events(struct following *f, json_t **ret_events)
 {
-    char query[EVENTS_QUERY_MAX];
+    char query[CTL_QUERY_MAX];
     struct node_response answer;
     const struct node_request request = {
         .socket = ctl_socket(f->line),
@@ -60,6 +62,9 @@ static int fetch_events(struct following *f, json_t **ret_events)
 
     if (!make_query(f, query)) {
         return ctl_fail(CTL_USAGE, "--type: too many kinds");
+    }
+    if (!ctl_add_where(f->line, query, sizeof query)) {
+        return CTL_USAGE;
     }
 
     int exit = node_call(&request, NULL, &answer);
@@ -143,12 +148,48 @@ static void print_lines(const json_t *events, enum table_format format)
     (void)fflush(stdout);
 }
 
+/* Returns the number of the newest event, or 0. */
+static uint64_t newest_number(const struct ctl_line *line)
+{
+    const struct node_request request = { .route = REQUEST(list_events),
+                                          .query = "last=1",
+                                          .is_quiet = true };
+    struct node_response answer;
+
+    if (ctl_send(line, &request, NULL, &answer) != CTL_DONE) {
+        return 0;
+    }
+
+    const json_t *event = json_array_get(json_object_get(answer.body, "events"), 0);
+    const uint64_t number = (uint64_t)json_integer_value(json_object_get(event, "sequence"));
+
+    node_response_deinit(&answer);
+    return number;
+}
+
+/* Like fetch_events(), but also passes the events that a filter has skipped, so that the node does
+ * not read them again for each poll. */
+static int poll_events(struct following *f, json_t **ret_events)
+{
+    const bool skips = f->line->n_where > 0 || f->line->values[CTL_OPTION_TYPE] != NULL;
+    const uint64_t scanned = skips && f->is_idle ? newest_number(f->line) : 0;
+    const int exit = fetch_events(f, ret_events);
+
+    /* A busy node has answered no list. */
+    f->is_idle =
+        exit == CTL_DONE && json_is_array(*ret_events) && json_array_size(*ret_events) == 0;
+    if (f->is_idle && f->since < scanned && f->time == NULL) {
+        f->since = scanned;
+    }
+    return exit;
+}
+
 static int follow(struct following *f)
 {
     json_t *events = NULL;
     int exit = CTL_DONE;
 
-    while ((exit = fetch_events(f, &events)) == CTL_DONE && !ferror(stdout)) {
+    while ((exit = poll_events(f, &events)) == CTL_DONE && !ferror(stdout)) {
         print_lines(events, f->format);
         json_decref(events);
         if (!f->has_more) {

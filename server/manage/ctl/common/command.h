@@ -24,7 +24,7 @@ enum ctl_exit {
     X(CONFIG, "config", 'c', "FILE", "the node.yaml of this node")                                        \
     X(FORMAT, "format", 'f', "FORMAT", "table (default), json or csv")                                    \
     X(JSON, "json", 'j', NULL, "one answer in JSON, for a program")                                       \
-    X(WHERE, "where", 'w', "KEY=VALUE", "only leases that match; repeatable")                             \
+    X(WHERE, "where", 'w', "KEY=VALUE", "only rows that match; repeatable")                               \
     X(FAMILY6, "ipv6", '6', NULL, "IPv6 instead of IPv4")                                                   \
     X(MAP, "map", 'm', "THEIRS=OURS", "rename this network; repeatable")                                  \
     X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8, like windows-1251")      \
@@ -220,6 +220,7 @@ int ctl_sign_in_set(const struct ctl_line *line);
 int ctl_sign_in_show(const struct ctl_line *line);
 int ctl_platform_check(const struct ctl_line *line);
 int ctl_probe(const struct ctl_line *line);
+int ctl_client_list(const struct ctl_line *line);
 int ctl_lease_list(const struct ctl_line *line);
 int ctl_lease_show(const struct ctl_line *line);
 int ctl_prefix_list(const struct ctl_line *line);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/where_query.h"
 
 enum {
     PAGE = 10000, /* rows per request: the node's maximum, because each page scans all rows */
@@ -40,23 +41,8 @@ static bool page_query(const struct ctl_line *line, uint64_t rest, const char *a
 
     (void)snprintf(query, QUERY_SIZE, "%s", family_of(line));
     (void)snprintf(page, sizeof page, "%llu", (unsigned long long)(rest < PAGE ? rest : PAGE));
-    for (unsigned i = 0; i < line->n_where; i++) {
-        const char *text = line->where[i];
-        const char *equals = strchr(text, '=');
-        char key[64];
-
-        if (equals == NULL || (size_t)(equals - text) >= sizeof key) {
-            (void)ctl_fail(0, "--where: expected KEY=VALUE");
-            return false;
-        }
-        memcpy(key, text, (size_t)(equals - text));
-        key[equals - text] = '\0';
-        if (!url_add_parameter(query, QUERY_SIZE, key, equals + 1)) {
-            (void)ctl_fail(0, "--where: the filters are too long");
-            return false;
-        }
-    }
-    return url_add_parameter(query, QUERY_SIZE, "limit", page) &&
+    return ctl_add_where(line, query, QUERY_SIZE) &&
+           url_add_parameter(query, QUERY_SIZE, "limit", page) &&
            (after[0] == '\0' || url_add_parameter(query, QUERY_SIZE, "after", after));
 }
 

@@ -1,0 +1,26 @@
+#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/leases/where.h"
+
+/* The blocks of a selection. */
+
+static const char *const tests[WHERE_KEY_COUNT] = {
+    [WHERE_TAG] = "kind <> 'hw-prefix' AND value IN " WHERE_TAGGED,
+    [WHERE_ADDRESS] = "kind = 'address' AND meets(#, value)",
+    [WHERE_HW_ADDRESS] = "kind IN ('hw-address', 'hw-prefix') AND meets(#, value)",
+    [WHERE_CLIENT_ID] = "kind = 'client-id' AND meets(#, value)",
+    [WHERE_DUID] = "kind = 'duid' AND meets(#, value)",
+};
+
+void api_list_blocks(const struct http_request *request, struct http_answer *answer)
+{
+    struct where where = { .n = 0 };
+    char sql[WHERE_SQL_MAX];
+    struct strbuf text = strbuf_of(sql, sizeof sql);
+
+    if (where_read(request, answer, WHERE_BLOCKS, &where)) {
+        strbuf_printf(&text, "SELECT * FROM blocks WHERE 1");
+        where_write_sql(&where, tests, &text);
+        strbuf_printf(&text, " ORDER BY kind, value");
+        handler_answer_tested(request, answer, sql, where_test(&where), "blocks");
+    }
+}
