@@ -413,6 +413,11 @@ struct bytes store_label(const struct store *s, struct bytes client_key, struct 
     return label == NULL ? (struct bytes){ 0 } : label->comment;
 }
 
+const struct block_table *store_labels(const struct store *s)
+{
+    return s->labels;
+}
+
 bool store_is_draining(const struct store *s, uint32_t node)
 {
     const struct node_row *row = state_node(s, node);

@@ -127,6 +127,7 @@ uint64_t store_rejoins(const struct store *s, uint32_t node);
 /* Returns an operator's label for a client, found by client identifier or MAC address; empty if it
  * has none. */
 struct bytes store_label(const struct store *s, struct bytes client_key, struct bytes hw_address);
+const struct block_table *store_labels(const struct store *s);
 
 /* Returns true if an operator has drained @node, so that other nodes serve and lead instead. */
 bool store_is_draining(const struct store *s, uint32_t node);

@@ -245,6 +245,13 @@ int apply_delete_reservation(const struct apply_context *a, struct result *resul
     return r == 0 ? naming_follow_reservation(a, &name, &(struct owned_name){ .n = 0 }) : r;
 }
 
+/* Returns whether the block or label @row, which may be NULL, is not the one that a command with
+ * the version @expected was made for. */
+static bool is_other_version(const struct block *row, uint64_t expected)
+{
+    return expected != 0 && expected != (row == NULL ? UINT64_MAX : row->version);
+}
+
 int apply_block(const struct apply_context *a, struct result *result)
 {
     const struct block_command *c = &a->c->block;
@@ -256,6 +263,10 @@ int apply_block(const struct apply_context *a, struct result *result)
         .author = c->author,
     };
 
+    if (is_other_version(find_block(a, &c->subject), c->expected_version)) {
+        result->outcome = OUTCOME_STALE;
+        return 0;
+    }
     if (find_block(a, &c->subject) == NULL &&
         block_table_count(network_map_blocks(a->s->map)) >= BLOCKS_MAX) {
         result->outcome = OUTCOME_INVALID;
@@ -267,7 +278,13 @@ int apply_block(const struct apply_context *a, struct result *result)
 
 int apply_unblock(const struct apply_context *a, struct result *result)
 {
-    if (find_block(a, &a->c->unblock.subject) == NULL) {
+    const struct block *old = find_block(a, &a->c->unblock.subject);
+
+    if (is_other_version(old, a->c->unblock.expected_version)) {
+        result->outcome = OUTCOME_STALE;
+        return 0;
+    }
+    if (old == NULL) {
         result->outcome = OUTCOME_UNKNOWN;
         return 0;
     }
@@ -285,9 +302,13 @@ int apply_label(const struct apply_context *a, struct result *result)
         .comment = c->text,
         .author = c->author,
     };
-    bool is_there = block_table_find(a->s->labels, &c->subject) != NULL;
+    const struct block *old = block_table_find(a->s->labels, &c->subject);
 
-    if (!is_there && (c->text.n == 0 || block_table_count(a->s->labels) >= BLOCKS_MAX)) {
+    if (is_other_version(old, c->expected_version)) {
+        result->outcome = OUTCOME_STALE;
+        return 0;
+    }
+    if (old == NULL && (c->text.n == 0 || block_table_count(a->s->labels) >= BLOCKS_MAX)) {
         result->outcome = c->text.n == 0 ? OUTCOME_UNKNOWN : OUTCOME_INVALID;
         return 0;
     }
@@ -610,6 +631,13 @@ static bool is_imported(const struct apply_context *a, const struct import_lease
            !instant_before(l.expires_at, c->expires_at);
 }
 
+static bool is_blocked(const struct apply_context *a, const struct block_command *c)
+{
+    const struct block *b = find_block(a, &c->subject);
+
+    return b != NULL && (c->expected_version == 0 || bytes_equal(b->comment, c->comment));
+}
+
 static bool is_labelled(const struct apply_context *a, const struct label_command *c)
 {
     const struct block *label = block_table_find(a->s->labels, &c->subject);
@@ -636,7 +664,7 @@ bool apply_is_in_force(const struct apply_context *a)
             find_reservation(a, c->add_reservations.first_id) != NULL) ||
            (kind == COMMAND_DELETE_RESERVATION &&
             find_reservation(a, c->delete_reservation.id) == NULL) ||
-           (kind == COMMAND_BLOCK && find_block(a, &c->block.subject) != NULL) ||
+           (kind == COMMAND_BLOCK && is_blocked(a, &c->block)) ||
            (kind == COMMAND_UNBLOCK && find_block(a, &c->unblock.subject) == NULL) ||
            (kind == COMMAND_LABEL && is_labelled(a, &c->label)) ||
            (kind == COMMAND_TAKE_NAME && is_taken(a, &c->take_name)) ||

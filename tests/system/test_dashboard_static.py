@@ -263,7 +263,9 @@ bad;192.168.77.21;{MARKUP};;6
     lab.node.ctl("reservation", "remove", "192.168.77.20")
     ask(lab, "reservations/10.9.3.4", "PUT", {"address": "10.9.3.4", "hw-address": "02:00:00:00:60:05"})
     page.control("z")
-    page.sees("Undone, but for 1 reservation that somebody has changed since.")
+    page.sees("This cannot be undone: Somebody has changed 2 of the reservations since.")
+    [desk] = [r for r in added(lab) if r["hostname"] == "desk"]
+    ask(lab, f"reservations/{desk['id']}", "DELETE")
     assert reserved(lab) == ["10.9.3.4"]
 
 
@@ -286,6 +288,9 @@ def test_a_large_file_is_imported_whole(lab, page):
     page.press("Import")
     page.sees("3,000 reservations are imported.")
     assert lab.node.sql("select count(*) from reservations where comment = '\u0416'") == [(3000,)]
+    page.control("z")
+    page.sees("Undone.")
+    assert lab.node.sql("select count(*) from reservations where comment = '\u0416'") == [(0,)]
 
 
 def test_a_reader_sees_the_tab_and_has_no_button(lab, page):

@@ -50,6 +50,7 @@ WORDS = {"address": "192.168.77.70", "hw-address": MAC, "hostname": "press", "co
 LEASE = {"address": "192.168.77.160", "hw_address": MAC, "expires_at_ms": None, "hostname": "press"}
 RECEIVER = {"ntfy": "http://127.0.0.1:9/dhcp", "only": "critical"}
 PROVIDER = {"issuer": "https://127.0.0.1:9", "client-id": "x", "secret": "y", "roles": {"read": ["staff"]}}
+NO_ID = "00000000000000ab"
 NEW_ID = "/v1/reservations/00000000000000aa"
 
 
@@ -288,6 +289,12 @@ REQUESTS = [
     ("DELETE", "/v1/blocks/hw-prefix/02:00:77", None, {}, 200),
     ("DELETE", "/v1/blocks/hw-prefix/02:00:77", None, {}, 404),
     ("DELETE", "/v1/blocks/nothing/02:00:77", None, {}, 400),
+    ("POST", "/v1/undo", {"undo": [{"label": "client-id", "value": "01:77", "before": {"comment": "press"}}]}, {}, 200),
+    ("POST", "/v1/undo", {"undo": [{"label": "hw-address", "value": MAC, "version": 1}]}, {}, 412),
+    ("POST", "/v1/undo", {"undo": [{"reservation": NO_ID, "before": {**WORDS, "address": "192.168.77.9"}}]}, {}, 409),
+    ("POST", "/v1/undo", {"undo": [{"reservation": NO_ID, "before": {**WORDS, "address": "10.9.9.9"}}]}, {}, 422),
+    ("POST", "/v1/undo", {"undo": [{"settings": 999}]}, {}, 404),
+    ("POST", "/v1/undo", {"undo": [{}]}, {}, 400),
     ("POST", "/v1/upgrade:finish", None, {}, 200),
     ("GET", "/v1/recovery", None, {}, 200),
     ("POST", "/v1/recovery", {"others_are_off": False}, {}, 400),

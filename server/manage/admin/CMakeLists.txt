@@ -91,6 +91,7 @@ add_library(admin STATIC
   common/phrase.c
   common/secret_call.c
   common/settings_body.c
+  common/undo.c
   drift/edited.c
   drift/outdated.c
   drift/yaml_lines.c
@@ -186,6 +187,7 @@ add_library(admin STATIC
   notifier/saved.c
   notifier/told.c
   reservations/block_select.c
+  reservations/block_set.c
   reservations/blocks.c
   reservations/change_calls.c
   reservations/change_command.c
@@ -207,6 +209,8 @@ add_library(admin STATIC
   revert/plan.c
   revert/routes.c
   revert/show.c
+  revert/undo.c
+  revert/undo_settings.c
   setup/code.c
   setup/stage.c
   setup/step.c

@@ -2,13 +2,14 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, mayChange } from "./ask.js";
-import { mayEdit, mindingFile, onlyAdmin, sendEdit, undoOf } from "./in_settings.js";
+import { mayEdit, mindingFile, onlyAdmin, sendEdit } from "./in_settings.js";
 import { completed, fieldsOf, wordsOf } from "./reservation_form.js";
 import { keep, where } from "./state.js";
 import { dynamicLeases, leasedOf, makeStatic } from "./static.js";
 import { act, field, propose } from "./tell.js";
+import { changeEach, doneWith } from "./undo.js";
 import { naming, verbatim } from "./verbatim.js";
-import { exact, sentence } from "./words.js";
+import { exact } from "./words.js";
 
 export const nameOf = (m) => m.title ?? m.id;
 export const alsoOf = (m) => [m.reservations.find((r) => r.comment)?.comment, !m.label && m.name].find((name) => name && name !== nameOf(m));
@@ -21,18 +22,6 @@ export const lamp = (m) => h("i", { class: `lamp ${m.waiting && !m.blocked ? "si
 const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
 const end = (address, how, body = {}) => send("POST", `leases/${address.replace("/", "_")}:${how}`, body);
 
-// Takes one step for each item, and returns how to undo them all. A failure undoes those before it.
-async function each(items, step) {
-  const undos = [], undo = async () => { for (const one of undos) await one(); };
-  try {
-    for (const item of items) undos.unshift(await step(item));
-  } catch (error) {
-    await undo();
-    throw error;
-  }
-  return undo;
-}
-
 function marksOf(m) {
   const cards = [...new Set([m.hw_address, ...Object.keys(m.cards)])].filter(Boolean);
   return cards.length ? cards.map((value) => ({ kind: "hw-address", value })) : m.client_id ? [{ kind: "client-id", value: m.client_id }] : [];
@@ -40,25 +29,27 @@ function marksOf(m) {
 const pathOf = (list, { kind, value }) => `${list}/${kind}/${encodeURIComponent(value)}`;
 
 export function rename(m) {
-  const put = (mark, label = "") => send("PUT", pathOf("labels", mark), { label });
+  const put = (mark, label) => send("PUT", pathOf("labels", mark), { label });
   const others = marksOf(m).filter((mark) => !m.labels.some((l) => l.value === mark.value));
   propose({ title: naming`Rename ${nameOf(m)}`, verb: "Rename", says: ["The name is for people. Leave it empty to go back to the comment or the host name."],
     fields: [field("Name", { name: "label", value: m.title ?? "", maxlength: 255 })],
-    act: async ({ label }) => ({ told: label ? naming`${nameOf(m)} is called ${label} now.` : naming`The name ${nameOf(m)} is removed.`,
-      undo: await each([...m.labels, ...label ? others : []], async (mark) => (await put(mark, label), () => put(mark, mark.label))) }) });
+    act: async ({ label }) => doneWith(label ? naming`${nameOf(m)} is called ${label} now.` : naming`The name ${nameOf(m)} is removed.`,
+      ...await changeEach([...m.labels, ...label ? others : []], (mark) => put(mark, label))) });
 }
 
 /* --- blocks --- */
 
 const putBlock = (b) => send("PUT", pathOf("blocks", b), b.comment ? { comment: b.comment } : {});
 const dropBlock = (b) => sendEdit("DELETE", pathOf("blocks", b));
-const block = async (name, blocks, more = "") => ({ told: [naming`${name} is blocked.`, more],
-  undo: await each(blocks, async (b) => (await putBlock(b), () => dropBlock(b))) });
+async function block(name, blocks, more = "") {
+  const answers = await changeEach(blocks, putBlock);
+  return doneWith(answers.every((done) => done.unchanged) ? naming`${name} was blocked already.` : [naming`${name} is blocked.`, more], ...answers);
+}
 
 function unblock(name, blocks) {
   const wide = blocks.find((b) => b.kind === "hw-prefix");
   const inTurn = ["command", "file"].flatMap((origin) => blocks.filter((b) => (b.origin ?? "command") === origin)); // as the node lifts them
-  const work = mindingFile(async () => ({ told: naming`${name} is unblocked.`, undo: await each(inTurn, async (b) => undoOf(await dropBlock(b), () => putBlock(b))) }));
+  const work = mindingFile(async () => doneWith(naming`${name} is unblocked.`, ...await changeEach(inTurn, dropBlock)));
   if (!wide) act(work);
   else propose({ title: naming`Unblock ${name}`, verb: "Unblock", says: [`This unblocks every client whose MAC begins with ${wide.value}.`], act: work });
 }
@@ -75,27 +66,17 @@ export const askToBlock = (m) => propose({ title: m ? naming`Block ${nameOf(m)}`
 
 /* --- reservations --- */
 
-async function add(words) {
-  const done = await sendEdit("POST", "reservations", words);
-  return undoOf(done, () => send("DELETE", `reservations/${done.id}`));
-}
-
+const add = (words) => sendEdit("POST", "reservations", words);
 const fetched = (r) => send("GET", `reservations/${r.id}`);
 
-// Replaces a reservation, as it was fetched, or removes it. Returns its new id, and how to undo that.
-async function replace({ id, version, origin, reservation: before }, words, isOldGone = false) {
-  const path = `reservations/${id}`, query = isOldGone ? "?old-device-gone=yes" : "";
-  const done = await sendEdit(words ? "PUT" : "DELETE", path + query, words, ifMatch(version));
-  if (origin === "command" && done.settings_version) { // a second MAC has moved it there, so the former settings lack it
-    return { id: done.id, note: done.note, undo: () => sendEdit("PUT", `reservations/${done.id}`, before, ifMatch(done.version)) };
-  }
-  return { id: done.id, note: done.note, undo: undoOf(done, () => send("PUT", path, before, words ? ifMatch(done.version) : { "If-None-Match": "*" })) };
-}
+// Replaces a reservation, as it was fetched, or removes it.
+const replace = ({ id, version }, words, isOldGone = false) =>
+  sendEdit(words ? "PUT" : "DELETE", `reservations/${id}${isOldGone ? "?old-device-gone=yes" : ""}`, words, ifMatch(version));
 
 // Changes some words of a reservation, or removes it. Its other words stay.
 async function change(r, words) {
   const now = await fetched(r), version = r.origin === "file" ? now.version : r.version ?? now.version; // that of the settings is shared
-  return (await replace({ ...now, version }, words ? completed({ ...now.reservation, ...words }, r.subnet) : undefined)).undo;
+  return replace({ ...now, version }, words ? completed({ ...now.reservation, ...words }, r.subnet) : undefined);
 }
 
 // Asks for a new reservation. With the `subnet` of its client, it needs no address.
@@ -103,7 +84,7 @@ export function reserve(address = "", mac = "", { subnet, title = `Reserve ${add
   propose({ title, verb: "Reserve", says: [showsOwn ? "The client gets the new values when it renews. It needs no fixed address for that." : "Only the client with this MAC or client id gets the address."],
     fields: fieldsOf({ address, "hw-address": mac }, { isNew: true, showsOwn }), act: mindingFile(async (values) => {
       const words = wordsOf({}, values, subnet), reserved = words.address ?? words.address6 ?? words.prefixes;
-      return { told: reserved ? `${reserved} is reserved.` : "The reservation is made.", undo: await add(words) };
+      return doneWith(reserved ? `${reserved} is reserved.` : "The reservation is made.", await add(words));
     }) });
   if (address || showsOwn) document.querySelector(showsOwn ? "[name=routers]" : "[name=hw-address]").focus();
 }
@@ -116,11 +97,11 @@ async function askToChange(r, m) {
   const gone = field("The old device is gone, so free its address at once", { name: "gone", type: "checkbox" });
   propose({ title: "Change the reservation", verb: "Change", says: ["The client gets the new values when it renews."], fields: [fieldsOf(before), gone],
     act: mindingFile(async (values) => {
-      const words = wordsOf(before, values, r.subnet ?? subnetOf(m)), { id, note, undo } = await replace(now, words, values.gone);
+      const words = wordsOf(before, values, r.subnet ?? subnetOf(m)), done = await replace(now, words, values.gone);
+      const { told, undo } = doneWith("The reservation is changed.", done);
       const hasLeft = !m.seen_at || IDENTIFIERS.some((key) => `${words[key]}` !== `${before[key]}`);
-      if (hasLeft) keep(to("machine", id));
-      return { told: ["The reservation is changed.", note && ` ${sentence(note)}`],
-        undo: async () => { await undo(); if (hasLeft && where().rest[0] === id) keep(page); } };
+      if (hasLeft) keep(to("machine", done.id));
+      return { told, undo: undo && (async () => { await undo(); if (hasLeft && where().rest[0] === done.id) keep(page); }) };
     }) });
   gone.hidden = true;
   gone.closest("form").addEventListener("input", ({ target }) => {
@@ -130,7 +111,7 @@ async function askToChange(r, m) {
 
 export const reservationActs = (r, m) => (!mayEdit(r) ? onlyAdmin("change this reservation") : [
   button("Change", () => act(() => askToChange(r, m))),
-  button("Remove", () => act(mindingFile(async () => ({ told: "The reservation is removed.", undo: await change(r) }))))]);
+  button("Remove", () => act(mindingFile(async () => doneWith("The reservation is removed.", await change(r)))))]);
 
 const unique = (rows, key) => [...new Map(rows.map((row) => [row[key], row])).values()];
 export const reservationsOf = (m) => unique(m.reservations, "id");
@@ -146,15 +127,15 @@ function unfixOne(m, r) {
   return change(r, (r.options || r.classes || r.boot_file || (r.hostname && m.seen_at && !isCopy)) && { address: "", address6: "", prefixes: "", ...noDuid });
 }
 
-const unfix = async (m) => ({ told: naming`${nameOf(m)} may get another address from now on.`, undo: await each(fixedOf(m), (r) => unfixOne(m, r)) });
+const unfix = async (m) => doneWith(naming`${nameOf(m)} may get another address from now on.`, ...await changeEach(fixedOf(m), (r) => unfixOne(m, r)));
 
 // Gives the name by a reservation for each card, so that the leases have it too.
 function giveHostName(m, cards) {
   propose({ title: naming`Give ${nameOf(m)} a host name`, verb: "Give the name",
     says: ["Its leases have this name from their next renewal on. Two clients with one host name are shown as one."],
     fields: [field("Host name", { name: "hostname", required: true, value: m.reservations[0]?.hostname ?? m.names[0] ?? "" })],
-    act: mindingFile(async (words) => ({ told: naming`Its host name is ${words.hostname} now.`, undo: await each([...reservationsOf(m), ...cards],
-      (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))) })) });
+    act: mindingFile(async (words) => doneWith(naming`Its host name is ${words.hostname} now.`, ...await changeEach([...reservationsOf(m), ...cards],
+      (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))))) });
 }
 
 /* --- what cannot be undone --- */

@@ -185,7 +185,7 @@ addEventListener("keydown", (event) => {
 });
 document.querySelector(".skip").addEventListener("click", (event) => { event.preventDefault(); at("content").focus(); });
 for (const dialog of document.querySelectorAll("dialog")) {
-  dialog.addEventListener("mousedown", (event) => event.target === dialog && dialog.close());
+  dialog.addEventListener("mousedown", (event) => event.target === dialog && dialog.dispatchEvent(new Event("cancel", { cancelable: true })) && dialog.close());
 }
 document.addEventListener("visibilitychange", () => document.hidden || refresh());
 busyWith(enter.arrive().finally(refresh));

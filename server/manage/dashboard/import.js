@@ -9,7 +9,8 @@ import { charsetField } from "./import_charset.js";
 import { addressColumns, columnFields } from "./import_columns.js";
 import { askMap, cellsOf, picture } from "./map.js";
 import { effectOf, namesOf } from "./review.js";
-import { ASKS, explain, field, propose, tell } from "./tell.js";
+import { ASKS, explain, field, propose } from "./tell.js";
+import { doneWith } from "./undo.js";
 import { count, listed, plural, prose, sentence } from "./words.js";
 
 /**
@@ -28,8 +29,8 @@ import { count, listed, plural, prose, sentence } from "./words.js";
 /**
  * @typedef {{address: string, to: string, hostname: ?string}} Hit
  * @typedef {import("./import_columns.js").Table} Table
- * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], index: number, etag?: number} & Table}
- *   Outcome
+ * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], etag?: number} & Table
+ *   & import("./undo.js").Done} Outcome
  * @typedef {{name: string, body: Blob, charset: string, columns: string}} Upload
  */
 
@@ -44,7 +45,6 @@ import { count, listed, plural, prose, sentence } from "./words.js";
 
 const MAPS_MAX = 4;
 const LINES_MAX = 500; // of each kind
-const REMOVALS_AT_ONCE = 4;
 const PATIENCE_MS = 120000; // for the largest file on a router
 const SHOWN_KEYS = ["address", "address6", "prefixes", "hw-address", "client-id", "duid",
   "circuit-id", "remote-id", "interface-id", "hostname", "comment"];
@@ -196,35 +196,6 @@ async function summaryOf({ outcome: { results, notes, hits }, file, obstacle }, 
 /* --- the import --- */
 
 /**
- * Removes what an import has added, except for reservations that were changed since.
- * @param {Outcome} outcome
- */
-async function undo({ results, index }) {
-  const ids = results.filter((row) => row.id).map((row) => row.id);
-  let edited = 0;
-  const how = { method: "DELETE", headers: ifMatch(index) };
-  /** @param {string} id */
-  const remove = (id) => ask(`/v1/reservations/${id}`, how)
-    .catch((error) => {
-      if (error.status !== 404 && error.status !== 412) {
-        throw error;
-      }
-      edited += Number(error.status === 412);
-    });
-  for (let i = 0; i < ids.length; i += REMOVALS_AT_ONCE) {
-    if (i > 0) {
-      tell(`Removed ${count(i)} of ${count(ids.length)}. Leave this tab open.`);
-    }
-    await Promise.all(ids.slice(i, i + REMOVALS_AT_ONCE).map(remove));
-  }
-  if (edited === 0) {
-    return null;
-  }
-  tell(`Undone, but for ${plural(edited, "reservation")} that somebody has changed since.`);
-  return ASKS;
-}
-
-/**
  * @param {Upload} upload
  * @param {Trial} trial
  */
@@ -241,10 +212,7 @@ async function apply(upload, { outcome: shown, query }) {
     changed > 0 && `${plural(changed, "reservation is", "reservations are")} changed.`,
     refused > 0 && `${plural(refused, "row is", "rows are")} left out.`,
   ];
-  return {
-    told: sentences.filter(Boolean).join(" "),
-    undo: added > 0 && changed === 0 && (() => undo(outcome)),
-  };
+  return doneWith(sentences.filter(Boolean).join(" "), outcome);
 }
 
 /**
@@ -295,7 +263,6 @@ async function review(upload, trial, input) {
     title: hits.length > 0 ? `${title}: ${effectOf({ moves: hits.length })}` : title,
     says,
     fields: [choose, body,
-      changed.length > 0 && h("p", { class: "quiet" }, "To go back, import an earlier export."),
       refused.length > 0 && field(others, { name: "partial", type: "checkbox", required: true })],
     verb: "Import",
     isGrave: hits.length > 0,
@@ -322,7 +289,7 @@ function askForCharset(upload, charsets) {
       : " does not name the encoding of its text."]],
     fields: [choices],
     verb: "Review",
-    act: () => read({ ...upload, charset }, choices),
+    check: () => read({ ...upload, charset }, choices),
   });
 }
 
@@ -341,7 +308,7 @@ function askForColumns(upload, table) {
     fields: [!table.rivals && addressColumns(table), fields,
       upload.columns !== "" && field("Forget my earlier choices", { name: "anew" }, anew)],
     verb: "Review",
-    act: () => read({ ...upload, columns: anew.checked ? "" : choices() }, fields[0]),
+    check: () => read({ ...upload, columns: anew.checked ? "" : choices() }, fields[0]),
   });
   fields[0].querySelector("select").focus();
 }
@@ -378,7 +345,7 @@ export function askToImport() {
       ", or an export that you have edited. You see what it does before anything changes."]],
     fields: [field("CSV file", { name: "file", required: true }, input)],
     verb: "Review",
-    async act() {
+    async check() {
       const [file] = input.files;
       // A copy, so that the import has the bytes of the review, even if the file is saved again.
       const body = new Blob([await file.arrayBuffer()]);

@@ -3,11 +3,10 @@
 
 import { ask, may, mayChange } from "./ask.js";
 import { h } from "./dom.js";
-import { put } from "./draft.js";
 import { ASKS, propose } from "./tell.js";
 import { verbatim } from "./verbatim.js";
 
-let mayOutdateFile = false; // the answer for the present action, and for its Undo
+let mayOutdateFile = false; // the answer for the present action
 
 /** @param {{origin?: string}} one a reservation or block */
 export const mayEdit = (one) => mayChange(one.origin === "file" ? "admin" : "operate");
@@ -53,21 +52,3 @@ export const mindingFile = (work) => async (values) => {
     return ASKS;
   }
 };
-
-/** @param {number} version is undone, unless the text has changed since */
-async function undoVersion(version) {
-  const [live, made, before] = await Promise.all(
-    ["", `/versions/${version}`, `/versions/${version - 1}`].map((v) => ask(`/v1/settings${v}`)));
-  if (live.source !== made.source) {
-    throw new Error("the settings have changed since");
-  }
-  await put(before.source, { comment: `back to version ${before.version}` }, live.version);
-}
-
-/**
- * Returns how to undo a change. One in the settings gets its lines back as they were written.
- * @param {{settings_version?: number}} done the node's answer
- * @param {() => Promise<unknown>} otherwise
- */
-export const undoOf = (done, otherwise) =>
-  (done.settings_version ? () => undoVersion(done.settings_version) : otherwise);

@@ -79,11 +79,15 @@ function edit(stored) {
     fields: [fieldsOf(stored)],
     verb: "Test and save",
     /** @param {Keys} values */
-    act: async (values) => {
+    check: async (values) => {
       const body = keysOf(values, stored);
       if (!values.anyway) {
         requirePassed(await ask(`${PATH}:check`, { method: "POST", body }));
       }
+      return body;
+    },
+    /** @type {(values: Keys, body: Keys) => Promise<object>} */
+    act: async (_, body) => {
       await ask(PATH, { method: "PUT", body });
       return { told: "Single sign-on is offered now." };
     },

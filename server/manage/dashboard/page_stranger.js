@@ -5,6 +5,7 @@ import { ask, ifMatch, mayChange, sql } from "./ask.js";
 import { stepsList } from "./advice.js";
 import { state, where } from "./state.js";
 import { act } from "./tell.js";
+import { doneWith } from "./undo.js";
 import { verbatim } from "./verbatim.js";
 import { ago, plural } from "./words.js";
 
@@ -12,25 +13,23 @@ const TAG = "dhcp-server"; // of a reservation, by which all nodes accept the se
 const quoted = (text) => `'${text.replaceAll("'", "''")}'`;
 const serverOf = (status, [network, server] = where().rest) => status.rogue_servers.find((r) => r.network === network && r.server === server);
 
-// Gives a reservation the tag or takes it away, and returns how to undo that.
+// Gives a reservation the tag or takes it away.
 async function mark(id, isAccepted) {
   const path = `/v1/reservations/${id}`, { reservation, version } = await ask(path), { tags = [], ...rest } = reservation;
   const others = tags.filter((tag) => tag !== TAG), now = isAccepted ? [...others, TAG] : others;
   const isEmpty = now.length === 0 && Object.keys(rest).every((key) => /^(hw-address|hw-type|subnet)$/.test(key));
-  await ask(path, { headers: ifMatch(version), ...(isEmpty ? { method: "DELETE" } : { method: "PUT", body: now.length ? { ...rest, tags: now } : rest }) });
-  return () => ask(path, { method: "PUT", body: reservation });
+  return ask(path, { headers: ifMatch(version), ...(isEmpty ? { method: "DELETE" } : { method: "PUT", body: now.length ? { ...rest, tags: now } : rest }) });
 }
 
 async function accept({ server, network, hw_address: card }) {
   const told = `${server} may give out addresses beside Leasehold.`;
   const [known] = await sql(`SELECT id FROM reservations WHERE network = ${quoted(network)} AND hw_address = ${quoted(card)}`);
-  if (known) return { told, undo: await mark(known.id, true) };
+  if (known) return doneWith(told, await mark(known.id, true));
   const { subnet } = await ask(`/v1/${to("networks", network, "map")}`);
-  const { id } = await ask("/v1/reservations", { method: "POST", body: { "hw-address": card, subnet, tags: [TAG] } });
-  return { told, undo: () => mark(id, false) };
+  return doneWith(told, await ask("/v1/reservations", { method: "POST", body: { "hw-address": card, subnet, tags: [TAG] } }));
 }
 
-const reject = async (r) => ({ told: `${r.server} is a problem again.`, undo: await mark(r.accepted_by, false) });
+const reject = async (r) => doneWith(`${r.server} is a problem again.`, await mark(r.accepted_by, false));
 
 export const watch = (status) => [serverOf(status)].map((r) => r && [r.hw_address, r.relay, r.n_clients, r.accepted_by]);
 

@@ -2,8 +2,9 @@
 
 import { mayChange } from "./ask.js";
 import { button } from "./dom.js";
-import { mindingFile, sendEdit, undoOf } from "./in_settings.js";
+import { mindingFile, sendEdit } from "./in_settings.js";
 import { act } from "./tell.js";
+import { doneWith } from "./undo.js";
 
 /**
  * @typedef {object} Entry of GET /v1/activity
@@ -37,8 +38,5 @@ export const canPutBack = (e, entries) => Boolean(e.reservation)
 export const putBackButton = (removal) => mayChange("operate")
   && button("Put back", () => act(mindingFile(async () => {
     const done = await sendEdit("POST", "reservations", removal.reservation);
-    return {
-      told: "The reservation is back.",
-      undo: undoOf(done, () => sendEdit("DELETE", `reservations/${done.id}`)),
-    };
+    return doneWith("The reservation is back.", done);
   })), "plain");

@@ -131,11 +131,12 @@ async function freeName(wanted) {
 }
 
 /**
- * Returns the receiver's name. Keys that the form has no field for stay as they are.
+ * Tests the receiver, and returns what save() needs. Keys that the form has no field for stay as
+ * they are.
  * @param {Record<string, any>} values of the form
  * @param {?Stored} stored
  */
-async function testAndSave({ kind, name, anyway, isCritical, ...values }, stored) {
+async function test({ kind, name, anyway, isCritical, ...values }, stored) {
   const typed = Object.fromEntries(Object.entries(values).filter(([key]) => !EVENTS[key]));
   const kept = [...stored?.keys.also ?? []].filter((event) => !EVENTS[event]);
   const body = filled({
@@ -149,8 +150,16 @@ async function testAndSave({ kind, name, anyway, isCritical, ...values }, stored
   if (!result.ok && !anyway) {
     throw new Error(`the test failed, and nothing was saved: ${result.error}`);
   }
+  return { name: chosen, path, body };
+}
+
+/**
+ * Returns the receiver's name.
+ * @param {Awaited<ReturnType<test>>} tested
+ */
+async function save({ name, path, body }) {
   await ask(path, { method: "PUT", body });
-  return chosen;
+  return name;
 }
 
 /**
@@ -164,7 +173,9 @@ export function editReceiver(stored) {
     fields: fieldsOf(stored),
     verb: VERB,
     /** @param {Record<string, any>} values */
-    act: async (values) => ({ told: `Alerts now go to ${await testAndSave(values, stored)}.` }),
+    check: (values) => test(values, stored),
+    /** @type {(values: object, tested: Parameters<save>[0]) => Promise<object>} */
+    act: async (_, tested) => ({ told: `Alerts now go to ${await save(tested)}.` }),
   });
 }
 
@@ -183,7 +194,7 @@ export function receiverForm({ onSaved }) {
     }
     isBusy = true;
     draw(refusal);
-    await testAndSave(valuesOf(event.target), null).then(onSaved)
+    await test(valuesOf(event.target), null).then(save).then(onSaved)
       .catch((error) => draw(refusal, h("p", {}, whyNot(error))));
     isBusy = false;
   };

@@ -1,9 +1,10 @@
 // Makes a client static: reserves each address and prefix that it has, in both families.
 
-import { ask, ifMatch } from "./ask.js";
+import { ask } from "./ask.js";
 import { h } from "./dom.js";
 import { sendEdit } from "./in_settings.js";
 import { state } from "./state.js";
+import { doneWith } from "./undo.js";
 import { verbatim } from "./verbatim.js";
 import { listed } from "./words.js";
 
@@ -96,19 +97,8 @@ export function staticChip(m) {
     "partly static");
 }
 
-/** @typedef {Map<string, {before: ?object, version: number}>} Written reservations, by id */
-
-/** @param {Written} written */
-async function restore(written) {
-  for (const [id, { before, version }] of [...written].reverse()) {
-    await sendEdit(before ? "PUT" : "DELETE", `reservations/${id}`, before ?? undefined,
-      ifMatch(version));
-  }
-}
-
 /**
- * Reserves a client's leases, all or none. Undo puts each reservation back as it was, unless
- * somebody has changed it since.
+ * Reserves a client's leases, all or none.
  * @param {string} client its id, or one of its addresses
  * @param {string} [only] the one address or prefix to reserve
  */
@@ -120,13 +110,5 @@ export async function makeStatic(client, only) {
     throw new Error("the client has no lease that is not reserved");
   }
   const done = await sendEdit("POST", "leases:make-static", { addresses });
-  /** @type {Written} */
-  const written = new Map();
-  for (const { id, before } of done.reservations) {
-    written.set(id, { before, ...written.get(id), version: done.version });
-  }
-  return {
-    told: [verbatim(m.title ?? m.id), ` keeps ${listed(addresses)} permanently.`],
-    undo: () => restore(written),
-  };
+  return doneWith([verbatim(m.title ?? m.id), ` keeps ${listed(addresses)} permanently.`], done);
 }

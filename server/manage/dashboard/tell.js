@@ -52,8 +52,11 @@ export const valuesOf = (form) => Object.fromEntries([...form.elements].filter((
   .map((e) => [e.name, e.type === "checkbox" ? e.checked : e.value.trim()]));
 
 // Asks first, for what cannot be undone or needs a value. A refusal stays in the dialog.
-export function propose({ title, says = [], fields = [], verb, isGrave = false, act: work }) {
+// `check` changes nothing, so Cancel ends it. It may open the next dialog, or else `act` gets its result.
+// What `act` has sent cannot be called back, so the dialog stays until it is done.
+export function propose({ title, says = [], fields = [], verb, isGrave = false, check = null, act: work = null }) {
   const dialog = at("ask"), refusal = h("div", { class: "refusal", role: "alert" });
+  const cancel = button("Cancel", () => dialog.close());
   let isBusy = false;
   const submit = async (event) => {
     event.preventDefault();
@@ -61,7 +64,10 @@ export function propose({ title, says = [], fields = [], verb, isGrave = false, 
     isBusy = true;
     draw(refusal);
     try {
-      const result = await work(valuesOf(event.target));
+      const values = valuesOf(event.target), checked = check && await check(values);
+      if (!dialog.open || !cancel.isConnected) return;
+      cancel.disabled = true;
+      const result = await work(values, checked);
       if (result === ASKS) return;
       dialog.close();
       finish(result);
@@ -70,11 +76,12 @@ export function propose({ title, says = [], fields = [], verb, isGrave = false, 
       draw(refusal, h("p", {}, whyNot(error)), error.problem?.problems?.map((p) => h("p", {}, prose(sentence(p.text)))));
       refusal.scrollIntoView({ block: "nearest" });
     }
-    isBusy = false;
+    isBusy = cancel.disabled = false;
   };
+  dialog.oncancel = (event) => { if (cancel.isConnected && cancel.disabled) event.preventDefault(); };
   dialog.replaceChildren(h("form", { class: "asks", onsubmit: (event) => busyWith(submit(event)) }, h("h2", { id: "ask-title" }, title),
     says.map((s) => (s instanceof Node ? s : s && h("p", {}, s))), fields, refusal,
-    h("p", { class: "row end" }, button("Cancel", () => dialog.close()), h("button", { class: `button ${isGrave ? "grave" : "main"}` }, verb))));
+    h("p", { class: "row end" }, cancel, h("button", { class: `button ${isGrave ? "grave" : "main"}` }, verb))));
   dialog.showModal();
   dialog.querySelector("input")?.select();
 }

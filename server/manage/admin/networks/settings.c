@@ -11,6 +11,7 @@
 #include "server/config/values.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/settings_body.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/drift/outdated.h"
 #include "server/manage/admin/networks/renumber.h"
 #include "server/manage/admin/networks/schema.h"
@@ -115,6 +116,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         call->command.put_settings.undone_since = 0;
     }
     call->version = version + 1;
+    undo_add_steps(call->json, undo_of_settings(call->version));
     call->result.outcome = OUTCOME_STALE;
     return input->expected_version == UINT64_MAX || input->expected_version == version;
 }

@@ -70,3 +70,20 @@ bool block_value_parse(const char *kind_name, const char *text, struct block_val
     }
     return is_read;
 }
+
+bool block_value_is_whole(struct block_value *v)
+{
+    enum { ETHERNET_SIZE = 6 };
+
+    if (v->kind != BLOCK_HW_ADDRESS || v->id.n == ETHERNET_SIZE) {
+        return true;
+    }
+    (void)snprintf(
+        v->remark,
+        sizeof v->remark,
+        "an Ethernet address has %d octets, this one %u%s",
+        ETHERNET_SIZE,
+        (unsigned)v->id.n,
+        v->id.n < ETHERNET_SIZE ? "; only a block of a prefix takes the beginning of one" : "");
+    return v->id.n > ETHERNET_SIZE;
+}

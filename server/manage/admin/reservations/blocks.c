@@ -5,183 +5,186 @@
 #include "server/config/values.h"
 #include "server/manage/admin/leases/no_lease.h"
 #include "server/manage/admin/leases/one_lease.h"
+#include "server/manage/admin/reservations/block_set.h"
 #include "server/manage/admin/reservations/block_value.h"
-#include "server/manage/admin/reservations/change_set.h"
 #include "server/manage/admin/reservations/class_unblock.h"
 #include "server/services/json/member.h"
 
 /* The handlers for blocks (deny list entries) of clients and addresses, and for labels (operators'
  * names for clients), which identify a client in the same way. */
 
-static bool prepare(struct call *call, const struct admin_sources *sources)
+/* --- whom a request is about --- */
+
+struct target {
+    struct block_value value; /* its `remark` is a warning, or empty */
+    struct block_change change;
+};
+
+/* Reads the subject in the path. Returns false, with 400 in @answer, if it is invalid. */
+static bool read_subject(
+    const struct http_request *request, struct http_answer *answer, struct target *t)
 {
-    (void)call; /* the handler has already built the command */
-    (void)sources;
+    struct block_value *v = &t->value;
+
+    if (!block_value_parse(request->captures[0], request->captures[1], v) ||
+        (!t->change.removes && !block_value_is_whole(v))) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, v->remark, NULL);
+        return false;
+    }
+    t->change.subject = (struct block_subject){ v->kind, identifier_bytes(&v->id) };
     return true;
 }
 
-static void explain(struct call *call, const struct admin_sources *sources)
-{
-    (void)sources;
-    const char *what = call->command.kind == COMMAND_LABEL ? "label" : "block";
-
-    if (call->result.outcome == OUTCOME_UNKNOWN) {
-        (void)snprintf(call->detail, sizeof call->detail, "there is no such %s", what);
-    } else if (call->result.outcome == OUTCOME_INVALID) {
-        (void)snprintf(
-            call->detail, sizeof call->detail, "there are %d %ss; remove some", BLOCKS_MAX, what);
-    }
-}
-
-static const struct call_task block_task = { prepare, explain };
-
-static struct block_subject *subject_of(struct command *c)
-{
-    return c->kind == COMMAND_LABEL   ? &c->label.subject
-           : c->kind == COMMAND_BLOCK ? &c->block.subject
-                                      : &c->unblock.subject;
-}
-
-/* Creates a call with a command of @kind for the subject in the path. Returns NULL, with @answer
- * filled in, if that is invalid. */
-static struct call *new_call(
-    const struct http_request *request, struct http_answer *answer, enum command_kind kind)
-{
-    struct call *call = call_new(CALL_PROPOSE);
-    struct block_value *v = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *v);
-
-    if (v == NULL) {
-        return call_free(call);
-    }
-    if (!block_value_parse(request->captures[0], request->captures[1], v)) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, v->remark, NULL);
-        return call_free(call);
-    }
-    call->command.kind = kind;
-    *subject_of(&call->command) = (struct block_subject){ v->kind, identifier_bytes(&v->id) };
-    call->task = &block_task;
-    call->note = v->remark[0] == '\0' ? NULL : v->remark;
-    return call;
-}
+struct holder_search {
+    struct lease_address address;
+    bool takes_last; /* the client that had the address last will do */
+    struct block_value found;
+};
 
 /* Identifies the holder of the address by its MAC address if possible, since a client ID may
  * change. */
-static bool prepare_holder(struct call *call, const struct admin_sources *sources)
+static bool find_holder(struct call *call, const struct admin_sources *sources)
 {
-    const struct lease_address *address = call->input;
-    bool is_label = call->command.kind == COMMAND_LABEL;
+    struct holder_search *s = call->input;
     struct one_lease one;
     const struct lease *l = &one.lease;
 
-    if (!one_lease_find(sources->store, address, &one) ||
-        (!is_label &&
+    if (!one_lease_find(sources->store, &s->address, &one) ||
+        (!s->takes_last &&
          (l->state != LEASE_BOUND || !lease_is_held(l, replica_cluster_time(sources->replica))))) {
         call->result.outcome = OUTCOME_UNKNOWN;
         no_lease_explain(
             sources,
-            address,
-            is_label ? "no client ever had this address" : "no client holds this address",
+            &s->address,
+            s->takes_last ? "no client ever had this address" : "no client holds this address",
             call->detail,
             sizeof call->detail);
         return false;
     }
 
-    bool has_mac = l->hw_address.n > 0;
+    const bool has_mac = l->hw_address.n > 0;
+    struct writer out = writer_of(s->found.id.octets, sizeof s->found.id.octets);
 
-    *subject_of(&call->command) = (struct block_subject){
-        .kind = has_mac ? BLOCK_HW_ADDRESS : BLOCK_CLIENT_ID,
-        .value = arena_copy(&call->arena, has_mac ? l->hw_address : l->client_key),
-    };
-    return true;
+    writer_bytes(&out, has_mac ? l->hw_address : l->client_key);
+    s->found.id.n = (uint8_t)out.n;
+    s->found.kind = has_mac ? BLOCK_HW_ADDRESS : BLOCK_CLIENT_ID;
+    return false;
 }
 
-static const struct call_task holder_task = { prepare_holder, explain };
-
-/* Like new_call(), for the holder of the address in the path. */
-static struct call *new_holder_call(
-    const struct http_request *request, struct http_answer *answer, enum command_kind kind)
+/* Like read_subject(), for the holder of the address in the path. */
+static bool read_holder(
+    const struct http_request *request, struct http_answer *answer, struct target *t)
 {
-    struct call *call = call_new(CALL_PROPOSE);
-    struct lease_address *address =
-        call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *address);
+    static const struct call_task task = { find_holder, NULL };
+    struct call *call = call_new(CALL_PROPOSE); /* without quorum, the lease may be out of date */
+    struct holder_search *s = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *s);
 
-    if (address == NULL || !one_lease_read(request, answer, address)) {
-        return call_free(call);
+    if (s == NULL || !one_lease_read(request, answer, &s->address)) {
+        (void)call_free(call);
+        return false;
     }
-    call->command.kind = kind;
-    subject_of(&call->command)->kind = BLOCK_HW_ADDRESS;
-    call->input = address;
-    call->task = &holder_task;
-    return call;
+    s->takes_last = t->change.is_label;
+    call->input = s;
+    call->task = &task;
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+
+    const bool is_found = call != NULL && call->result.outcome == OUTCOME_DONE;
+
+    if (is_found) {
+        t->value = s->found;
+        t->change.subject = (struct block_subject){ t->value.kind, identifier_bytes(&t->value.id) };
+    } else if (call != NULL) {
+        handler_answer_refusal(answer, call);
+    }
+    (void)call_free(call);
+    return is_found;
 }
 
-/* Takes ownership of @call, which is NULL if the request has already failed. */
-static void put_block(
-    const struct http_request *request, struct http_answer *answer, struct call *call)
+/* --- changes --- */
+
+/* Makes the change of @t, and answers with the @note, unless that is empty. */
+static void answer_change(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct target *t,
+    const char *note)
+{
+    json_t *result = block_set_run(request, answer, &t->change, 1);
+
+    if (note[0] != '\0') {
+        (void)json_object_set_new(result, "note", json_string(note));
+    }
+    change_set_answer(answer, result);
+}
+
+/* Reads the body of a block. Returns false with 400 in @answer. */
+static bool read_block(
+    const struct http_request *request, struct http_answer *answer, struct target *ret)
 {
     const char *comment = json_string_value(json_object_get(request->object, "comment"));
-    char author[HTTP_AUTHOR_MAX];
 
-    if (call == NULL) {
-        return;
-    }
     if (comment != NULL && !values_is_note(comment)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "comment: expected " VALUES_NOTE_EXPECTED, NULL);
-        (void)call_free(call);
-        return;
+        return false;
     }
-    if (comment != NULL) {
-        call->command.block.comment = arena_copy(&call->arena, bytes_of_text(comment));
-    }
-    call->command.block.author =
-        arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
-    handler_answer_change(request, answer, call);
+    *ret = (struct target){ .change.comment = bytes_of_text(comment == NULL ? "" : comment),
+                            .change.keeps_comment = comment == NULL };
+    return true;
 }
 
 void api_put_block(const struct http_request *request, struct http_answer *answer)
 {
-    put_block(request, answer, new_call(request, answer, COMMAND_BLOCK));
+    struct target t;
+
+    if (read_block(request, answer, &t) && read_subject(request, answer, &t)) {
+        answer_change(request, answer, &t, t.value.remark);
+    }
 }
 
 void api_block_holder(const struct http_request *request, struct http_answer *answer)
 {
-    put_block(request, answer, new_holder_call(request, answer, COMMAND_BLOCK));
+    struct target t;
+
+    if (read_block(request, answer, &t) && read_holder(request, answer, &t)) {
+        answer_change(request, answer, &t, "");
+    }
 }
 
-/* Takes ownership of @call, which is NULL if the request has already failed. */
-static void put_label(
-    const struct http_request *request, struct http_answer *answer, struct call *call)
+/* Reads the body of a label. Returns false with 400 in @answer. */
+static bool read_label(
+    const struct http_request *request, struct http_answer *answer, struct target *ret)
 {
     const char *text = json_string_value(json_object_get(request->object, "label"));
-    char author[HTTP_AUTHOR_MAX];
 
-    if (call == NULL) {
-        return;
-    }
     if (text == NULL || (text[0] != '\0' && !values_is_note(text))) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "label: expected " VALUES_NOTE_EXPECTED, NULL);
-        (void)call_free(call);
-        return;
+        return false;
     }
-    call->command.label.text = arena_copy(&call->arena, bytes_of_text(text));
-    call->command.label.author =
-        arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
-    handler_answer_change(request, answer, call);
+    *ret = (struct target){
+        .change = { .is_label = true, .removes = text[0] == '\0', .comment = bytes_of_text(text) },
+    };
+    return true;
 }
 
 void api_label_holder(const struct http_request *request, struct http_answer *answer)
 {
-    put_label(request, answer, new_holder_call(request, answer, COMMAND_LABEL));
+    struct target t;
+
+    if (read_label(request, answer, &t) && read_holder(request, answer, &t)) {
+        answer_change(request, answer, &t, "");
+    }
 }
 
 void api_put_label(const struct http_request *request, struct http_answer *answer)
 {
+    struct target t;
+
     if (strcmp(request->captures[0], block_kind_name(BLOCK_HW_ADDRESS)) != 0 &&
         strcmp(request->captures[0], block_kind_name(BLOCK_CLIENT_ID)) != 0) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected hw-address or client-id", NULL);
-        return;
+    } else if (read_label(request, answer, &t) && read_subject(request, answer, &t)) {
+        answer_change(request, answer, &t, t.value.remark);
     }
-    put_label(request, answer, new_call(request, answer, COMMAND_LABEL));
 }
 
 /* Returns how many blocks of @subject are `rows` and `classes`, or NULL with @answer filled in. */
@@ -205,23 +208,20 @@ static json_t *count_blocks(
 void api_delete_block(const struct http_request *request, struct http_answer *answer)
 {
     static const char remains[] = "the settings still block this client; repeat this to lift that";
-    struct call *call = new_call(request, answer, COMMAND_UNBLOCK);
+    struct target t = { .change.removes = true };
     json_t *counts =
-        call == NULL ? NULL : count_blocks(request, answer, call->command.unblock.subject);
+        read_subject(request, answer, &t) ? count_blocks(request, answer, t.change.subject) : NULL;
     const long long n_classes = member_number(counts, "classes");
 
     if (counts != NULL && (n_classes == 0 || member_number(counts, "rows") > 0)) {
-        call->note = n_classes > 0 ? remains : NULL;
-        handler_answer_change(request, answer, call);
-    } else {
-        json_t *result =
-            counts == NULL ? NULL : class_unblock(request, answer, call->command.unblock.subject);
+        answer_change(request, answer, &t, n_classes > 0 ? remains : "");
+    } else if (counts != NULL) {
+        json_t *result = class_unblock(request, answer, t.change.subject);
 
         if (result != NULL && n_classes > 1) {
             (void)json_object_set_new(result, "note", json_string(remains));
         }
         change_set_answer(answer, result);
-        (void)call_free(call);
     }
     json_decref(counts);
 }

@@ -30,7 +30,8 @@ static void add_network(struct arena *arena, const struct network_map *map, stru
     arena->is_exhausted |= reservation_encode(&value, arena, &d->change.value.encoded) != 0;
 }
 
-static void find(const struct store *store, struct drafts *drafts, struct draft *d)
+static void find(
+    const struct store *store, struct arena *arena, struct drafts *drafts, struct draft *d)
 {
     const struct placed_reservation p = reservation_find(store_map(store), &d->asked.name);
     struct changed_reservation *c = &d->change;
@@ -45,7 +46,12 @@ static void find(const struct store *store, struct drafts *drafts, struct draft 
     } else if (p.row == NULL) {
         d->is_new = d->asked.may_add;
     } else {
+        const struct single_reservation single = reservation_single(&p);
+
         c->expected_version = p.row->version;
+        d->replaced = (struct replaced_row){ .encoded = arena_copy(arena, p.row->encoded),
+                                             .subnet = single.subnet,
+                                             .is_ipv6_alone = single.is_ipv6_alone };
         d->had_several_macs = p.row->value.n_other_macs > 0;
         d->is_skipped |=
             bytes_equal(p.row->encoded, c->value.encoded) && p.row->subnet_id == c->value.subnet_id;
@@ -94,7 +100,7 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
             find_twin(&call->arena, map, d);
         }
         if (!d->is_new) {
-            find(sources->store, drafts, d);
+            find(sources->store, &call->arena, drafts, d);
         }
     }
     drafts->settings_version = network_map_version(map);

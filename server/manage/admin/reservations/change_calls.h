@@ -12,7 +12,15 @@ struct draft {
     unsigned origin;                 /* its index in the set */
     /* `id` and `expected_version` are those of the row that it replaces, if there is one. */
     struct changed_reservation change;
-    struct added_reservation tried;          /* for the settings: the value as they will have it */
+    struct added_reservation tried; /* for the settings: the value as they will have it */
+
+    /* The row that it replaces, for the undo; `encoded` is empty if there is none. */
+    struct replaced_row {
+        struct bytes encoded;
+        struct ip4_prefix subnet;
+        bool is_ipv6_alone;
+    } replaced;
+
     bool has_several_macs, had_several_macs; /* the value, and the row that it replaces */
     bool needs_network; /* the value is for IPv6 only, and names none; the lookup adds it */
     bool is_new;

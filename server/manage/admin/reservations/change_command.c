@@ -23,7 +23,7 @@ static struct command single_command(const struct encoder *e, const struct draft
     if (c->value.encoded.n == 0) {
         return (struct command){
             .kind = COMMAND_DELETE_RESERVATION,
-            .delete_reservation = { .id = c->id, .expected_version = d->asked.version },
+            .delete_reservation = { .id = c->id, .expected_version = c->expected_version },
         };
     }
     return (struct command){

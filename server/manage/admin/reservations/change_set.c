@@ -10,7 +10,9 @@
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/settings_body.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/reservations/change_calls.h"
+#include "server/manage/admin/reservations/reservation_json.h"
 #include "server/manage/admin/reservations/written_reservations.h"
 #include "server/services/json/member.h"
 #include "storage/settings/packed.h"
@@ -176,7 +178,10 @@ static bool look_up(struct run *r)
     r->drafts = is_good ? r->drafts : NULL;
     free(first.at);
     for (unsigned i = 0; is_good && i < r->drafts->n; i++) {
-        check_draft(r, &r->drafts->at[i]);
+        struct draft *d = &r->drafts->at[i];
+
+        d->replaced.encoded = arena_copy(set->arena, d->replaced.encoded); /* outlasts the call */
+        check_draft(r, d);
     }
     return is_good;
 }
@@ -439,6 +444,53 @@ static const char *comment_of(const struct run *r)
 
 /* --- the result --- */
 
+/* Returns the step that takes back what the applied draft @d has done to a row; or NULL. */
+static json_t *undo_step_of(const struct draft *d, struct arena *scratch)
+{
+    const bool is_row = !d->change.is_in_settings && d->change.value.encoded.n > 0;
+    struct single_reservation before = { .subnet = d->replaced.subnet,
+                                         .is_ipv6_alone = d->replaced.is_ipv6_alone };
+    json_t *json = NULL;
+
+    if (d->replaced.encoded.n > 0) {
+        arena_reset(scratch);
+        if (reservation_decode(d->replaced.encoded, scratch, &before.value) != 0 ||
+            (json = reservation_to_json(&before)) == NULL) {
+            return NULL;
+        }
+    }
+    return json_pack(
+        "{s:o, s:o*, s:o*}",
+        "reservation",
+        reservation_id_json(d->change.id),
+        "version",
+        is_row ? json_integer((json_int_t)d->asked.index) : NULL,
+        "before",
+        json);
+}
+
+/* Returns the steps that take back the applied set, or NULL when out of memory. What it has changed
+ * in the settings comes back with their former text. */
+static json_t *undo_of(const struct run *r)
+{
+    json_t *steps =
+        r->file == NULL ? json_array() : undo_of_settings(r->drafts->settings_version + 1);
+    struct arena scratch;
+
+    arena_init(&scratch);
+    for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->drafts->n; d++) {
+        const bool changes_row = !d->change.is_in_settings || d->replaced.encoded.n > 0;
+
+        if (steps != NULL && d->asked.index != 0 && changes_row &&
+            json_array_append_new(steps, undo_step_of(d, &scratch)) != 0) {
+            json_decref(steps);
+            steps = NULL;
+        }
+    }
+    arena_deinit(&scratch);
+    return steps;
+}
+
 /* Returns the response to the change, which @call has made; or for NULL, which nothing needed. */
 static json_t *result_of(const struct run *r, const struct call *call)
 {
@@ -470,6 +522,9 @@ static json_t *result_of(const struct run *r, const struct call *call)
             json_object_get(r->current, "applied_at"));
     }
     (void)json_object_update_new(result, more);
+    if (r->set->is_applied) {
+        undo_add_steps(result, undo_of(r));
+    }
     if (r->drafts->n == 1 && r->set->settings.n == 0) {
         const char *note = r->set->changes[r->drafts->at->origin].note;
         const char *of_file = json_string_value(json_object_get(result, "note"));

@@ -59,8 +59,8 @@ struct change_set {
 /*
  * Judges the changes, and applies them unless one is refused or it is a dry run. Returns NULL, with
  * @answer filled in, if the set as a whole fails. Otherwise returns a new object. If the set was
- * applied, that is the response to a change, with `settings_version` if there is a new one, and
- * `settings_file` if a file lacks it.
+ * applied, that is the response to a change, with its `undo` (common/undo.h), `settings_version` if
+ * there is a new one, and `settings_file` if a file lacks it.
  */
 json_t *change_set_run(
     const struct http_request *request, struct http_answer *answer, struct change_set *set);

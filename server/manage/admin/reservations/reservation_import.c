@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/pasted.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/http/browser.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/reservations/reservation_json.h"
@@ -316,6 +317,7 @@ static json_t *results_of(const struct reservation_reading *in)
         (void)json_object_set(all, "notes", in->notes);
         (void)json_object_set(all, "columns", in->columns);
     }
+    undo_add(all, in->call->json);
     return all;
 }
 
@@ -364,7 +366,8 @@ static bool run(const struct reservation_reading *in, struct change_set *set, bo
         return false;
     }
     call->result.index = set->is_applied ? (uint64_t)member_number(result, "index") : 0;
-    json_decref(result);
+    json_decref(call->json);
+    call->json = result;
     for (unsigned i = 0; i < set->n; i++) {
         const struct reservation_change *c = &set->changes[i];
         struct call_item *item = &call->items[i];

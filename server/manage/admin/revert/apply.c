@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 #include "server/manage/admin/networks/settings.h"
-#include "server/manage/admin/reservations/change_set.h"
+#include "server/manage/admin/reservations/block_set.h"
 #include "server/manage/admin/revert/revert.h"
 #include "server/services/json/member.h"
 
@@ -92,73 +92,24 @@ static bool run_set(
 
 /* --- blocks and labels --- */
 
-static struct command block_command(
-    struct arena *arena, const struct revert_change *c, struct bytes author)
-{
-    const struct block *b = c->wanted != NULL ? c->wanted : c->current;
-    const struct block_subject subject = { b->subject.kind, arena_copy(arena, b->subject.value) };
-    const struct bytes text = c->wanted != NULL ? arena_copy(arena, b->comment) : bytes_of(NULL, 0);
-
-    if (c->kind == REVERT_LABEL) {
-        return (struct command){
-            .kind = COMMAND_LABEL,
-            .label = { .subject = subject, .text = text, .author = author },
-        };
-    }
-    if (c->wanted == NULL) {
-        return (struct command){ .kind = COMMAND_UNBLOCK, .unblock.subject = subject };
-    }
-    return (struct command){
-        .kind = COMMAND_BLOCK,
-        .block = { .subject = subject, .comment = text, .author = author },
-    };
-}
-
-static bool accept_all(struct call *call, const struct admin_sources *sources)
-{
-    (void)call;
-    (void)sources;
-    return true;
-}
-
-/* Returns a call with an item for each of the @n changes that are @due, or NULL when out of
- * memory. */
-static struct call *batch_call(const struct revert *r, struct revert_change **due, unsigned n)
-{
-    static const struct call_task task = { accept_all, NULL };
-    struct call *call = call_new(CALL_BULK);
-    char name[HTTP_AUTHOR_MAX];
-
-    if (call == NULL) {
-        return NULL;
-    }
-
-    const struct bytes author =
-        arena_copy(&call->arena, bytes_of_text(http_author(&r->request, name)));
-
-    call->task = &task;
-    call->signs_each = true;
-    call->n_items = n;
-    call->items = arena_array(&call->arena, n, sizeof *call->items);
-    for (unsigned i = 0; call->items != NULL && i < n; i++) {
-        call->items[i].is_wanted = true;
-        call->items[i].command = block_command(&call->arena, due[i], author);
-    }
-    return call->arena.is_exhausted ? call_free(call) : call;
-}
-
 static bool run_batch(struct revert *r, struct revert_change **due, unsigned n)
 {
-    struct call *call = handler_call(&r->request, batch_call(r, due, n), CALL_WAIT_MS, r->answer);
-    bool goes_on = call != NULL && call->has_majority;
+    struct block_change *changes = calloc(n, sizeof *changes);
 
-    if (call != NULL && !goes_on) {
-        handler_answer_refusal(r->answer, call);
+    for (unsigned i = 0; changes != NULL && i < n; i++) {
+        const struct block *b = due[i]->wanted != NULL ? due[i]->wanted : due[i]->current;
+
+        changes[i] = (struct block_change){ .is_label = due[i]->kind == REVERT_LABEL,
+                                            .removes = due[i]->wanted == NULL,
+                                            .subject = b->subject,
+                                            .comment = b->comment };
     }
-    for (unsigned i = 0; goes_on && i < n; i++) {
-        goes_on = take_outcome(r, due[i], call->items[i].result.outcome);
-    }
-    (void)call_free(call);
+
+    json_t *result = changes == NULL ? NULL : block_set_run(&r->request, r->answer, changes, n);
+    const bool goes_on = result != NULL;
+
+    json_decref(result);
+    free(changes);
     return goes_on;
 }
 

@@ -1,0 +1,23 @@
+#include "server/manage/admin/common/undo.h"
+
+void undo_add_steps(json_t *response, json_t *steps_take)
+{
+    json_t *earlier = json_object_get(response, "undo");
+
+    if (earlier != NULL) {
+        (void)json_array_extend(earlier, steps_take);
+    } else if (json_array_size(steps_take) > 0) {
+        (void)json_object_set(response, "undo", steps_take);
+    }
+    json_decref(steps_take);
+}
+
+void undo_add(json_t *response, const json_t *part)
+{
+    undo_add_steps(response, json_copy(json_object_get(part, "undo")));
+}
+
+json_t *undo_of_settings(uint64_t version)
+{
+    return version > 1 ? json_pack("[{s:I}]", "settings", (json_int_t)version) : json_array();
+}

@@ -1,0 +1,335 @@
+#include "server/manage/admin/reservations/block_set.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/ip.h"
+#include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/undo.h"
+#include "server/services/json/member.h"
+
+/* The changes go to the loop thread in batches, which share a log entry. */
+enum { BATCH_MAX = 256, TRIES_MAX = 20, RETRY_MS = 25 };
+
+struct entry {
+    struct block_change change;
+    struct block former; /* its version is 0 if there is none */
+};
+
+struct lookup {
+    struct entry *entries; /* one for each item of the call */
+    bool is_trial;
+};
+
+static const char *noun_of(const struct block_change *c)
+{
+    return c->is_label ? "label" : "block";
+}
+
+static uint64_t version_of(const struct block *row)
+{
+    return row->version == 0 ? CHANGE_NO_VERSION : row->version;
+}
+
+/* --- on the loop thread --- */
+
+static bool is_same(const struct entry *e)
+{
+    const struct block_change *c = &e->change;
+
+    return e->former.version != 0 && !c->removes &&
+           (c->keeps_comment || bytes_equal(c->comment, e->former.comment));
+}
+
+static struct command command_of(const struct entry *e, struct bytes author, uint64_t version)
+{
+    const struct block_change *c = &e->change;
+
+    if (c->is_label) {
+        return (struct command){
+            .kind = COMMAND_LABEL,
+            .label = { .subject = c->subject,
+                      .text = c->removes ? bytes_of(NULL, 0) : c->comment,
+                      .author = author,
+                      .expected_version = version },
+        };
+    }
+    if (c->removes) {
+        return (struct command){
+            .kind = COMMAND_UNBLOCK,
+            .unblock = { .subject = c->subject, .expected_version = version },
+        };
+    }
+    return (struct command){
+        .kind = COMMAND_BLOCK,
+        .block = { .subject = c->subject,
+                  .comment = c->comment,
+                  .author = author,
+                  .expected_version = version },
+    };
+}
+
+static void look_up(const struct store *store, struct arena *arena, struct entry *e)
+{
+    const struct block *row = block_table_find(
+        e->change.is_label ? store_labels(store) : network_map_blocks(store_map(store)),
+        &e->change.subject);
+
+    if (row != NULL) {
+        e->former = *row;
+        e->former.subject = e->change.subject;
+        e->former.comment = arena_copy(arena, row->comment);
+        e->former.author = bytes_of(NULL, 0);
+    }
+}
+
+static bool prepare(struct call *call, const struct admin_sources *sources)
+{
+    const struct lookup *b = call->input;
+    const bool has_versions = store_has(sources->store, FEATURE_BLOCK_VERSIONS);
+
+    call->is_unchanged = true;
+    for (unsigned i = 0; i < call->n_items; i++) {
+        struct entry *e = &b->entries[i];
+
+        look_up(sources->store, &call->arena, e);
+        if (e->change.version != 0 && e->change.version != version_of(&e->former)) {
+            return change_refuse(
+                call, OUTCOME_STALE, "somebody has changed the %s since", noun_of(&e->change));
+        }
+        if (e->change.removes && e->former.version == 0) {
+            return change_refuse(call, OUTCOME_UNKNOWN, "there is no such %s", noun_of(&e->change));
+        }
+        call->items[i].command =
+            command_of(e, bytes_of_text(call->author), has_versions ? version_of(&e->former) : 0);
+        call->items[i].is_wanted = !is_same(e);
+        call->is_unchanged &= is_same(e);
+    }
+    if (call->is_unchanged) {
+        call->result.index = b->entries->former.version;
+        call->result.at = wall_of(store_wall(sources->store), b->entries->former.put_at);
+    }
+    return !b->is_trial && !call->is_unchanged && !call->arena.is_exhausted;
+}
+
+/* --- on the HTTP thread --- */
+
+/* Returns the finished call for the @n @changes, or NULL with @answer filled in. */
+static struct call *call_with(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n,
+    bool is_trial)
+{
+    static const struct call_task task = { prepare, NULL };
+    struct call *call = call_new(CALL_BULK);
+    struct lookup *b = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *b);
+
+    if (b == NULL) {
+        return call_free(call);
+    }
+    *b = (struct lookup){ arena_array(&call->arena, n, sizeof *b->entries), is_trial };
+    for (unsigned i = 0; b->entries != NULL && i < n; i++) {
+        b->entries[i].change = changes[i];
+        b->entries[i].change.subject.value = arena_copy(&call->arena, changes[i].subject.value);
+        b->entries[i].change.comment = arena_copy(&call->arena, changes[i].comment);
+    }
+    call->task = &task;
+    call->input = b;
+    call->signs_each = true;
+    call->n_items = n;
+    call->items = arena_array(&call->arena, n, sizeof *call->items);
+    call = call->arena.is_exhausted ? call_free(call) : call;
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+    return call != NULL && call->arena.is_exhausted ? call_free(call) : call;
+}
+
+static json_t *before_json(const struct block *former)
+{
+    char comment[BLOCK_COMMENT_MAX + 1];
+
+    (void)snprintf(
+        comment, sizeof comment, "%.*s", (int)former->comment.n, (const char *)former->comment.at);
+    return json_pack("{s:o}", "comment", rows_text(comment));
+}
+
+static json_t *undo_step_of(const struct entry *e, uint64_t index)
+{
+    const struct block_subject *s = &e->change.subject;
+    const bool is_address = s->kind == BLOCK_ADDRESS || s->kind == BLOCK_ADDRESS6;
+    json_t *before = e->former.version == 0 ? NULL : before_json(&e->former);
+    char text[3 * UINT8_MAX + 1];
+
+    if (e->former.version != 0 && before == NULL) {
+        return NULL;
+    }
+    return json_pack(
+        "{s:s, s:s, s:o*, s:o*}",
+        noun_of(&e->change),
+        block_kind_name(is_address ? BLOCK_ADDRESS : s->kind),
+        "value",
+        is_address ? ip_format(ip_of_bytes(s->value), text)
+                   : bytes_format_hex(s->value, ':', text, sizeof text),
+        "version",
+        e->change.removes ? NULL : json_integer((json_int_t)index),
+        "before",
+        before);
+}
+
+/* Adds to @result what @call has done. Moves the changes that the log has refused only because this
+ * node had not seen the latest row to the front of @changes, and returns their number. Any other
+ * refusal becomes the outcome of @call. */
+static unsigned take_results(struct call *call, struct block_change *changes, json_t *result)
+{
+    const struct lookup *b = call->input;
+    json_t *steps = json_array();
+    enum outcome refusal = OUTCOME_DONE;
+    unsigned n_again = 0;
+
+    for (unsigned i = 0; i < call->n_items; i++) {
+        const struct result *own = &call->items[i].result;
+
+        if (!call->items[i].is_wanted) {
+            /* it was so already */
+        } else if (own->outcome == OUTCOME_DONE) {
+            (void)json_array_append_new(steps, undo_step_of(&b->entries[i], own->index));
+        } else if (own->outcome == OUTCOME_STALE && changes[i].version == 0) {
+            changes[n_again++] = changes[i];
+        } else if (own->outcome == OUTCOME_INVALID) {
+            refusal = own->outcome;
+            (void)change_refuse(
+                call, refusal, "there are %d %ss; remove some", BLOCKS_MAX, noun_of(&changes[i]));
+        } else {
+            refusal = own->outcome;
+        }
+    }
+    if (json_array_size(steps) > 0 || (call->is_unchanged && json_object_size(result) == 0)) {
+        (void)json_object_del(result, "unchanged");
+        (void)json_object_update_new(result, change_done_json(call, call->result.index));
+    }
+    undo_add_steps(result, steps);
+    call->result.outcome = refusal;
+    return n_again;
+}
+
+/* Returns whether prepare() has let @call go on. */
+static bool has_passed(const struct call *call)
+{
+    bool is_proposed = false;
+
+    for (unsigned i = 0; i < call->n_items; i++) {
+        is_proposed |= call->items[i].call != NULL;
+    }
+    return is_proposed || call->result.outcome == OUTCOME_DONE;
+}
+
+/* Answers with the refusal of @call, and with the undo of what @result has so far. */
+static void refuse(struct http_answer *answer, const struct call *call, const json_t *result)
+{
+    if (json_object_get(result, "undo") == NULL) {
+        handler_answer_refusal(answer, call);
+        return;
+    }
+
+    struct http_answer plain = { .status = 0 };
+
+    handler_answer_refusal(&plain, call);
+
+    json_t *problem = plain.body == NULL ? NULL : json_loads(plain.body, 0, NULL);
+    json_t *detail = json_sprintf("only a part is done: %s", member_text(problem, "detail"));
+
+    if (problem != NULL && detail != NULL) {
+        (void)json_object_del(problem, "detail");
+        undo_add(problem, result);
+        http_problem(answer, plain.status, json_string_value(detail), json_incref(problem));
+    }
+    json_decref(detail);
+    json_decref(problem);
+    free(plain.body);
+}
+
+static bool run_batch(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n,
+    json_t *result)
+{
+    struct block_change open[BATCH_MAX];
+
+    memcpy(open, changes, n * sizeof *open);
+    for (unsigned tries = 1; n > 0; tries++) {
+        struct call *call = call_with(request, answer, open, n, false);
+
+        if (call == NULL) {
+            return false;
+        }
+        n = has_passed(call) ? take_results(call, open, result) : n;
+        if (n > 0 && tries == TRIES_MAX && call->result.outcome == OUTCOME_DONE) {
+            call->result.outcome = OUTCOME_STALE;
+        }
+
+        const bool is_refused = call->result.outcome != OUTCOME_DONE;
+
+        if (is_refused) {
+            refuse(answer, call, result);
+        }
+        (void)call_free(call);
+        if (is_refused) {
+            return false;
+        }
+        if (n > 0) {
+            (void)usleep(RETRY_MS * 1000); /* for the other change to arrive here */
+        }
+    }
+    return true;
+}
+
+static unsigned size_of_batch(unsigned n_left)
+{
+    return n_left < BATCH_MAX ? n_left : BATCH_MAX;
+}
+
+bool block_set_check(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n)
+{
+    bool passes = true;
+
+    for (unsigned i = 0; passes && i < n; i += BATCH_MAX) {
+        struct call *call = call_with(request, answer, changes + i, size_of_batch(n - i), true);
+
+        passes = call != NULL && call->result.outcome == OUTCOME_DONE;
+        if (call != NULL && !passes) {
+            handler_answer_refusal(answer, call);
+        }
+        (void)call_free(call);
+    }
+    return passes;
+}
+
+json_t *block_set_run(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n)
+{
+    if (n > BATCH_MAX && !block_set_check(request, answer, changes, n)) {
+        return NULL;
+    }
+
+    json_t *result = json_object();
+
+    for (unsigned i = 0; result != NULL && i < n; i += BATCH_MAX) {
+        if (!run_batch(request, answer, changes + i, size_of_batch(n - i), result)) {
+            json_decref(result);
+            result = NULL;
+        }
+    }
+    return result;
+}

@@ -1,0 +1,39 @@
+#ifndef SERVER_ADMIN_RESERVATIONS_BLOCK_SET_H
+#define SERVER_ADMIN_RESERVATIONS_BLOCK_SET_H
+
+#include "server/manage/admin/reservations/change_set.h"
+
+/*
+ * Adds, changes and removes blocks and labels, as a change set does for reservations. Every change
+ * of one is made here. For HTTP threads.
+ *
+ * All changes are checked before the first is proposed. Each is a command of its own, with the
+ * version of the row that this node has read, so the undo has exactly what was replaced.
+ */
+struct block_change {
+    bool is_label, removes;
+    struct block_subject subject;
+    struct bytes comment; /* or the text of a label */
+    bool keeps_comment;   /* if there is a row already */
+    uint64_t version;     /* that the row must still have, or CHANGE_NO_VERSION; 0: any */
+};
+
+/*
+ * Makes the @n changes, which are of different rows. Returns the response to a change, with its
+ * `undo`, or with `unchanged` if all was so already. Returns NULL with the first refusal in
+ * @answer, or when out of memory. If some were made even so, the refusal has their `undo`.
+ */
+json_t *block_set_run(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n);
+
+/* Only checks them. Returns false like the above. */
+bool block_set_check(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n);
+
+#endif

@@ -1,0 +1,252 @@
+#include "server/manage/admin/revert/undo.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "server/config/values.h"
+#include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/undo.h"
+#include "server/manage/admin/reservations/block_set.h"
+#include "server/manage/admin/reservations/block_value.h"
+#include "server/manage/admin/reservations/reservation_json.h"
+#include "server/services/json/member.h"
+
+/*
+ * POST /v1/undo takes back a change, by the steps in its response (common/undo.h).
+ *
+ * The steps come from the caller, so they are only a request: they become a change set and a set of
+ * blocks, which have all checks of any other change. Each row must still have the version that the
+ * change has given it, and the log compares that when it applies the entry.
+ */
+struct plan {
+    struct change_set set;
+    struct block_change *blocks;
+    unsigned n_blocks;
+    uint64_t first, last; /* the versions of the settings to take back; or 0 */
+    bool has_gap;         /* another change of the settings lies between those */
+    json_t *seen;         /* has a key for each row */
+    struct config_problems problems;
+    struct arena arena;
+};
+
+/* --- reading the steps; each function returns NULL, or what is wrong --- */
+
+static const char malformed[] = "expected a step from the `undo` of a response";
+
+/* Returns the version that the row of @step must have, or 0 if the step is invalid. */
+static uint64_t version_of(const json_t *step)
+{
+    if (json_object_get(step, "version") == NULL) {
+        return json_object_get(step, "before") == NULL ? 0 : CHANGE_NO_VERSION;
+    }
+    return member_number(step, "version") > 0 ? (uint64_t)member_number(step, "version") : 0;
+}
+
+/* @key names a row. The second step for one would need the version that the first has made. */
+static const char *note_row(struct plan *p, const char *key)
+{
+    if (json_object_get(p->seen, key) != NULL) {
+        return "an earlier step is for the same thing";
+    }
+    p->arena.is_exhausted |= json_object_set(p->seen, key, json_true()) != 0;
+    return NULL;
+}
+
+static const char *read_reservation(struct plan *p, const json_t *step)
+{
+    const json_t *before = json_object_get(step, "before");
+    struct reservation_change *c = &p->set.changes[p->set.n++];
+    char key[24];
+
+    *c = (struct reservation_change){ .version = version_of(step), .may_add = true };
+    if (c->version == 0 || !reservation_name_parse(member_text(step, "reservation"), &c->name) ||
+        c->name.id == 0) {
+        return malformed;
+    }
+    if (before != NULL) {
+        struct single_reservation *value = arena_array(&p->arena, 1, sizeof *value);
+
+        if (value == NULL || reservation_from_json(before, &p->arena, &p->problems, value) != 0) {
+            p->arena.is_exhausted |= p->problems.n == 0;
+            return p->problems.list[0].text;
+        }
+        c->value = value;
+    }
+    (void)snprintf(key, sizeof key, "%" PRIx64, c->name.id);
+    return note_row(p, key);
+}
+
+static const char *read_block(struct plan *p, const json_t *step, const char *noun, bool is_label)
+{
+    const json_t *before = json_object_get(step, "before");
+    const char *comment = json_string_value(json_object_get(before, "comment"));
+    struct block_value v;
+    char hex[2 * UINT8_MAX + 1], key[sizeof hex + 24];
+
+    if (version_of(step) == 0 ||
+        (before != NULL && (comment == NULL || !values_is_note(comment))) ||
+        !block_value_parse(member_text(step, noun), member_text(step, "value"), &v)) {
+        return malformed;
+    }
+    if (is_label && ((v.kind != BLOCK_HW_ADDRESS && v.kind != BLOCK_CLIENT_ID) ||
+                     (comment != NULL && comment[0] == '\0'))) {
+        return malformed;
+    }
+    p->blocks[p->n_blocks++] = (struct block_change){
+        .is_label = is_label,
+        .removes = before == NULL,
+        .subject = { v.kind, arena_copy(&p->arena, identifier_bytes(&v.id)) },
+        .comment = bytes_of_text(member_text(before, "comment")),
+        .version = version_of(step),
+    };
+    (void)bytes_format_hex(identifier_bytes(&v.id), '\0', hex, sizeof hex);
+    (void)snprintf(key, sizeof key, "%s %d %s", noun, (int)v.kind, hex);
+    return note_row(p, key);
+}
+
+static const char *read_settings(struct plan *p, const json_t *step)
+{
+    const long long version = member_number(step, "settings");
+
+    if (version < 2 || (uint64_t)version <= p->last) {
+        return malformed;
+    }
+    p->has_gap |= p->last != 0 && (uint64_t)version != p->last + 1;
+    p->first = p->first != 0 ? p->first : (uint64_t)version;
+    p->last = (uint64_t)version;
+    return NULL;
+}
+
+static const char *read_step(struct plan *p, const json_t *step)
+{
+    return json_object_get(step, "reservation") != NULL ? read_reservation(p, step)
+           : json_object_get(step, "block") != NULL     ? read_block(p, step, "block", false)
+           : json_object_get(step, "label") != NULL     ? read_block(p, step, "label", true)
+                                                        : read_settings(p, step);
+}
+
+/* Returns false with 400 in @answer, or when out of memory. */
+static bool read_plan(struct plan *p, const json_t *steps, struct http_answer *answer)
+{
+    const size_t n = json_array_size(steps);
+
+    if (n == 0) {
+        http_problem(
+            answer, MHD_HTTP_BAD_REQUEST, "expected an object with the `undo` of a response", NULL);
+        return false;
+    }
+    p->set.arena = &p->arena;
+    p->set.changes = arena_array(&p->arena, n, sizeof *p->set.changes);
+    p->blocks = arena_array(&p->arena, n, sizeof *p->blocks);
+    for (size_t i = 0; i < n && !p->arena.is_exhausted; i++) {
+        const char *fault = read_step(p, json_array_get(steps, i));
+
+        if (fault != NULL && !p->arena.is_exhausted) {
+            http_problemf(answer, MHD_HTTP_BAD_REQUEST, "undo: step %zu: %s", i + 1, fault);
+            return false;
+        }
+    }
+    return !p->arena.is_exhausted;
+}
+
+/* --- carrying them out --- */
+
+void undo_refuse_stale(struct http_answer *answer, const char *what)
+{
+    struct call call = { .has_majority = true };
+
+    (void)change_refuse(&call, OUTCOME_STALE, "somebody has changed %s since", what);
+    handler_answer_refusal(answer, &call);
+}
+
+static void refuse_change(
+    struct http_answer *answer, const struct reservation_change *c, unsigned n_refused)
+{
+    struct call call = { .has_majority = true, .obstacle = c->obstacle };
+    char what[64] = "the reservation";
+
+    if (c->outcome != OUTCOME_STALE) {
+        (void)change_refuse(&call, c->outcome, "%s", c->detail == NULL ? "" : c->detail);
+        handler_answer_refusal(answer, &call);
+        return;
+    }
+    if (n_refused > 1) {
+        (void)snprintf(what, sizeof what, "%u of the reservations", n_refused);
+    }
+    undo_refuse_stale(answer, what);
+}
+
+json_t *undo_run_set(
+    const struct http_request *request, struct http_answer *answer, struct change_set *set)
+{
+    json_t *result = change_set_run(request, answer, set);
+    const struct reservation_change *first = NULL;
+    unsigned n_stale = 0;
+
+    for (unsigned i = 0; result != NULL && i < set->n; i++) {
+        const struct reservation_change *c = &set->changes[i];
+
+        n_stale += c->outcome == OUTCOME_STALE;
+        if (c->outcome != OUTCOME_DONE && (first == NULL || c->outcome == OUTCOME_STALE)) {
+            first = c; /* a row that has changed may be in the way of others */
+        }
+    }
+    if (first == NULL) {
+        return result;
+    }
+    refuse_change(answer, first, n_stale);
+    json_decref(result);
+    return NULL;
+}
+
+/* The reservations and the settings are one log entry. The blocks follow, and are checked first. */
+static json_t *carry_out(
+    const struct http_request *request, struct http_answer *answer, struct plan *p, bool is_forced)
+{
+    if (p->has_gap) {
+        undo_refuse_stale(answer, "the settings");
+        return NULL;
+    }
+    if (p->set.n == 0 && p->last == 0) {
+        return block_set_run(request, answer, p->blocks, p->n_blocks);
+    }
+    if (!block_set_check(request, answer, p->blocks, p->n_blocks)) {
+        return NULL;
+    }
+
+    json_t *first = p->last != 0
+                        ? undo_settings(request, answer, p->first, p->last, is_forced, &p->set)
+                        : undo_run_set(request, answer, &p->set);
+
+    if (first == NULL || p->n_blocks == 0) {
+        return first;
+    }
+
+    json_t *second = block_set_run(request, answer, p->blocks, p->n_blocks);
+
+    undo_add(second, first);
+    json_decref(first);
+    return second;
+}
+
+void api_undo(const struct http_request *request, struct http_answer *answer)
+{
+    bool is_forced = false;
+    json_t *body = handler_read_flag(request, answer, "force", &is_forced)
+                       ? http_json_body(request, answer)
+                       : NULL;
+    struct plan *p = body == NULL ? NULL : calloc(1, sizeof *p);
+
+    if (p != NULL) {
+        arena_init(&p->arena);
+        p->seen = json_object();
+        if (read_plan(p, json_object_get(body, "undo"), answer)) {
+            change_set_answer(answer, carry_out(request, answer, p, is_forced));
+        }
+        json_decref(p->seen);
+        arena_deinit(&p->arena);
+    }
+    free(p);
+    json_decref(body);
+}
