@@ -176,7 +176,8 @@ static void unblock(struct node *n, const struct network_map *m)
             n,
             &(struct command){
                 .kind = COMMAND_UNBLOCK,
-                .unblock = { { b->subject.kind, bytes_of(subject, b->subject.value.n) } } });
+                .unblock.subject = { b->subject.kind, bytes_of(subject, b->subject.value.n) }
+        });
     }
 }
 

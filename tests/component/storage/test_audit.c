@@ -223,7 +223,7 @@ TEST(blocks_and_labels_are_recorded_with_their_former_texts)
     block.block.comment = bytes_of_text("stolen");
     assert_recorded(block, "blocked", "hw-prefix=02:66 comment=\"stolen\" former-comment=\"lost\"");
     assert_recorded(
-        (struct command){ .kind = COMMAND_UNBLOCK, .unblock = { prefix } },
+        (struct command){ .kind = COMMAND_UNBLOCK, .unblock.subject = prefix },
         "unblocked",
         "hw-prefix=02:66 comment=\"stolen\"");
     assert_recorded(label("one"), "labelled", "hardware=02:00:00:00:00:33 label=\"one\"");
