@@ -152,6 +152,12 @@ int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i)
                : 0;
 }
 
+const char *yaml_splice_text(const struct yaml_splice *s, int node)
+{
+    return is_type(s, node, YAML_SCALAR_NODE) ? (const char *)node_of(s, node)->data.scalar.value
+                                              : "";
+}
+
 int yaml_splice_at(const struct yaml_splice *s, const char *path)
 {
     int node = YAML_SPLICE_ROOT;
@@ -349,6 +355,58 @@ void yaml_splice_replace(struct yaml_splice *s, int list, unsigned i, const char
     } else {
         replace_value(s, list, i, yaml);
     }
+}
+
+struct rewriting {
+    const char *const *kept;
+    yaml_rewriter *rewrite;
+    void *data;
+};
+
+static void rewrite_scalar(struct yaml_splice *s, int number, const struct rewriting *how)
+{
+    const size_t from = offset_of(s, node_of(s, number)->start_mark);
+    const size_t to = offset_of(s, node_of(s, number)->end_mark);
+    char *written = strndup(s->text + from, to - from), *text = NULL;
+    size_t n = 0;
+    FILE *out = written == NULL ? NULL : open_memstream(&text, &n);
+
+    if (out != NULL) {
+        how->rewrite(how->data, written, out);
+    }
+    if (out == NULL || fclose(out) != 0 || text == NULL) {
+        s->has_failed = true;
+    } else if (strcmp(text, written) != 0) {
+        cut(s, number, from, to, format(s, "%s", text));
+    }
+    free(text);
+    free(written);
+}
+
+static void rewrite_node(struct yaml_splice *s, int number, const struct rewriting *how)
+{
+    const yaml_node_t *n = node_of(s, number);
+
+    if (yaml_splice_text(s, number)[0] != '\0') {
+        rewrite_scalar(s, number, how);
+    }
+    for (unsigned i = 0; n != NULL && i < count_entries(n); i++) {
+        const char *const *kept = how->kept;
+        const int key = n->type == YAML_MAPPING_NODE ? n->data.mapping.pairs.start[i].key : 0;
+
+        while (*kept != NULL && strcmp(*kept, yaml_splice_text(s, key)) != 0) {
+            kept++;
+        }
+        if (*kept == NULL) {
+            rewrite_node(s, value_at(n, i), how);
+        }
+    }
+}
+
+void yaml_splice_rewrite(
+    struct yaml_splice *s, const char *const *kept, yaml_rewriter *rewrite, void *data)
+{
+    rewrite_node(s, YAML_SPLICE_ROOT, &(struct rewriting){ kept, rewrite, data });
 }
 
 /* Returns the @n @items, with @between each two of them. */

@@ -2,6 +2,7 @@
 #define CONFIG_YAML_SPLICE_H
 
 #include <stdbool.h>
+#include <stdio.h>
 
 #include "base/bytes.h"
 
@@ -38,6 +39,9 @@ int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key);
 int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i);
 unsigned yaml_splice_length(const struct yaml_splice *s, int list);
 
+/* Returns the value of a scalar, or "". */
+const char *yaml_splice_text(const struct yaml_splice *s, int node);
+
 /* Returns the node at a @path like "networks/0/options", or 0. "" is the root. */
 int yaml_splice_at(const struct yaml_splice *s, const char *path);
 
@@ -50,6 +54,13 @@ void yaml_splice_replace(struct yaml_splice *s, int list, unsigned i, const char
 /* Appends @n items to the list of @key, which is added if it is missing. Once for each list. */
 void yaml_splice_append(
     struct yaml_splice *s, int mapping, const char *key, const char *const *items, size_t n);
+
+/* Replaces each scalar value, as it is written, by what @rewrite prints for it, even if an anchor
+ * shares it. It leaves out all below the keys in @kept, which ends with NULL. */
+typedef void yaml_rewriter(void *data, const char *written, FILE *to);
+
+void yaml_splice_rewrite(
+    struct yaml_splice *s, const char *const *kept, yaml_rewriter *rewrite, void *data);
 
 /* Frees @s. Returns the malloc()ed text, or NULL when anything failed. */
 char *yaml_splice_end(struct yaml_splice *s);

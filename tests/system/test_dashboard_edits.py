@@ -259,7 +259,7 @@ def test_a_network_is_renumbered_and_that_is_undone(lab, page):
 
 
 def test_nothing_changes_if_a_reservation_cannot_move(lab, page):
-    def put(text, query="?renumber=yes", headers={"If-Match": "*"}):
+    def put(text, query="", headers={"If-Match": "*"}):
         code, _, answer = ask_for_text(lab.node, "PUT", f"/v1/settings{query}", text, headers)
         return code, json.loads(answer).get("detail", "")
 
@@ -271,7 +271,7 @@ def test_nothing_changes_if_a_reservation_cannot_move(lab, page):
     page.click("Move them along")
     page.sees("The new subnet has no place for the reservation of 10.9.0.200; choose a larger subnet", "Show the reservation")
     page.click("Discard")
-    assert put(moved, "")[0] == 409 and put(moved, headers={})[0] == 400 and put(moved, headers={"If-Match": '"999"'})[0] == 412
+    assert put(moved, "?renumber=no")[0] == 409 and put(moved, headers={"If-Match": '"999"'})[0] == 412
     assert "10.8.0.20 is reserved" in put(moved + f'        reservations: [{{hw-address: "{PRINTER}", address: 10.8.0.20}}]\n')[1]
     assert (source(lab), stored(lab)) == (SETTINGS, before)
     assert put(SETTINGS.replace("10.9.0.0/24", "10.8.0.0/15"))[0] == 200 and stored(lab) == before  # it only grows

@@ -1,12 +1,14 @@
 """A script declares what there shall be, and can say so again."""
 import json
 import random
+import subprocess
 
 import pytest
 from commands import ctl, do, leasehold
-from conftest import ask_for_text, serving
+from conftest import LEASEHOLD, ask_for_text, serving
 
 SETTINGS = """\
+pair-serves-alone: yes
 networks:
   - name: lan
     subnets:
@@ -86,6 +88,48 @@ def test_a_host_of_dnsmasq_keeps_its_16_mac_addresses(node, tmp_path):
     assert [mac for mac in macs if mac in imported] == macs
     assert ask(node, "POST", "/v1/reservations", {"address": "10.9.0.16", "hw-address": macs})[0] == 200
     assert sorted(column(node, "select hw_address from reservations where address = '10.9.0.16'")) == macs
+
+
+def apply(node, tmp_path, text, *words):
+    (tmp_path / "network.yaml").write_text(text)
+    code, out, err = ctl(node, "settings", "apply", str(tmp_path / "network.yaml"), *words)
+    assert code == 0, err
+    return out
+
+
+def test_a_dry_run_says_whether_the_settings_would_change(node, tmp_path):
+    for text, is_same in ((SETTINGS, True), (SETTINGS + "# a remark\n", False)):
+        assert json.loads(apply(node, tmp_path, text, "--dry-run", "--json"))["unchanged"] is is_same
+        assert apply(node, tmp_path, text, "--dry-run").startswith("unchanged: ") is is_same
+
+
+def test_a_file_renumbers_a_network_and_a_rollback_takes_that_back(node, tmp_path):
+    do(node, "reservation", "add", "10.9.3.4", "--hw-address", MAC, "--option", "routers=10.9.0.2")
+    do(node, "block", "add", "--address", "10.9.0.66")
+    version, moved = ask(node, "GET", "/v1/settings")[1]["version"], SETTINGS.replace("10.9.", "10.8.")
+    review = apply(node, tmp_path, moved, "--dry-run")
+    assert "In far, 10.9.0.0/16 becomes 10.8.0.0/16" in review and "blocked as 10.9.0.66" in review
+    assert "reservations  1" in review and "removed" not in review and added(node) == ["10.9.3.4"]
+    assert "Give the router its address in 10.8.0.0/16" in apply(node, tmp_path, moved)
+    assert ask(node, "GET", "/v1/reservations/10.8.3.4")[1]["reservation"]["options"] == {"routers": ["10.8.0.2"]}
+    assert column(node, "select file from settings where in_force")[0].endswith("network.yaml")
+    assert apply(node, tmp_path, moved).startswith("unchanged: ")
+    assert ctl(node, "settings", "rollback", str(version))[0] == 0 and added(node) == ["10.9.3.4"]
+    do(node, "block", "remove", "--address", "10.9.0.66")
+
+
+def test_an_edit_of_the_subnet_alone_moves_the_rest_on_request(node, tmp_path):
+    def edit(*words):
+        return subprocess.run([LEASEHOLD, "settings", "edit", "--socket", node.socket, *words], stdin=subprocess.DEVNULL,
+                              env={"EDITOR": "sed -i s,10.9.0.0/16,10.8.0.0/16,", "TMPDIR": str(tmp_path), "PATH": "/usr/bin"},
+                              capture_output=True, text=True)
+
+    do(node, "reservation", "add", "10.9.3.4", "--hw-address", MAC)
+    refused = edit()
+    assert refused.returncode == 1 and "add --yes" in refused.stderr and added(node) == ["10.9.3.4"]
+    assert "can move along: 4 values" in edit("--yes").stdout and added(node) == ["10.8.3.4"]
+    assert do(node, "settings", "show") == SETTINGS.replace("10.9.", "10.8.")
+    apply(node, tmp_path, SETTINGS, "--force")
 
 
 def test_25_000_reservations_are_changed_at_once(lab, tmp_path):

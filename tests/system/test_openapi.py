@@ -206,6 +206,7 @@ REQUESTS = [
     ("GET", "/v1/settings", None, {}, 200),
     ("POST", "/v1/settings:check", network().replace("name: lan", "name: other"), {}, 200),
     ("POST", "/v1/settings:check", "networks: 1", {}, 422),
+    ("POST", "/v1/settings:renumber", network().replace("192.168.77.0/24", "10.7.0.0/25"), {}, 200),
     ("GET", "/v1/settings/schema", None, {}, 200),
     ("GET", "/v1/settings/versions", None, {}, 200),
     ("GET", "/v1/settings/versions?offset=x", None, {}, 400),
@@ -219,7 +220,7 @@ REQUESTS = [
     ("PUT", "/v1/settings?dry-run=maybe", network(lease="12m"), {}, 400),
     ("PUT", "/v1/settings", "networks: 1\n", {}, 422),
     ("POST", "/v1/reservations", WORDS, {}, 200),
-    ("POST", "/v1/reservations", WORDS, {}, 409),
+    ("POST", "/v1/reservations", {**WORDS, "hostname": "other"}, {}, 409),
     ("POST", "/v1/reservations", {"address": "x"}, {}, 422),
     ("PUT", "/v1/settings", network().replace("192.168.77.0/24", "192.168.77.0/26").replace(
         "192.168.77.100-192.168.77.200", "192.168.77.20-192.168.77.30"), {}, 409),

@@ -67,8 +67,9 @@ def test_only_the_change_that_brings_a_warning_is_harmful(node, tmp_path, kind, 
 
 
 def test_a_refusal_names_the_reservations_that_lose_their_subnet(node):
+    elsewhere = SETTINGS.replace("10.9.", "10.8.").replace("name: far", "name: other")
     for path in "/v1/settings?dry-run=yes", "/v1/settings":
-        [warning] = send(node, "PUT", path, SETTINGS.replace("10.9.", "10.8."), 409)["warnings"]
+        [warning] = send(node, "PUT", path, elsewhere, 409)["warnings"]
         assert warning["kind"] == "reservations-without-subnet" and "1 (10.9.0.9)" in warning["text"]
 
 

@@ -40,6 +40,10 @@ target_link_libraries(schema PUBLIC base PRIVATE flags codec config dhcp PkgConf
 add_library(forwarding STATIC names/dns_nodes.c names/forward.c names/zone_list.c)
 target_link_libraries(forwarding PUBLIC json PRIVATE flags config dns PkgConfig::JANSSON)
 
+# Moves the addresses of a subnet that is replaced.
+add_library(renumber_text STATIC networks/renumber_text.c networks/subnet_moves.c)
+target_link_libraries(renumber_text PUBLIC base PRIVATE flags config PkgConfig::JANSSON)
+
 # Embeds the files of the dashboard in the program.
 file(GLOB dashboard_files CONFIGURE_DEPENDS ../dashboard/*.html ../dashboard/*.css ../dashboard/*.js)
 add_custom_command(
@@ -174,6 +178,7 @@ add_library(admin STATIC
   networks/prefix_list.c
   networks/prefix_value.c
   networks/renumber.c
+  networks/renumber_review.c
   networks/router_list.c
   networks/settings.c
   networks/settings_harms.c
@@ -261,4 +266,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base history_query io path_values
-  PRIVATE flags api_formats as_yaml backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats as_yaml backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver renumber_text review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

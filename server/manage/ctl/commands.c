@@ -752,7 +752,8 @@ const struct ctl_command ctl_commands[] = {
         .more = "The editor is $VISUAL, $EDITOR, or that of the system. If you change nothing, "
                 "or empty the file, nothing is applied. After an error you can edit again. "
                 "Changes that others make meanwhile are merged with yours. On a terminal, the "
-                "command shows the review and asks, as settings apply does. "
+                "command shows the review and asks, as settings apply does. If you replace a "
+                "subnet, it offers to move its addresses along, and --yes agrees to that. "
                 "An edit that is not applied stays in a file in $TMPDIR or /var/tmp; give that as "
                 "FILE to continue.",
         .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE)),
@@ -822,8 +823,9 @@ const struct ctl_command ctl_commands[] = {
         .name = "settings rollback",
         .arguments = "VERSION",
         .text = "apply an earlier version of the settings again, as a new version",
-        .more = "Reservations that were added by command stay. If one of them conflicts with the "
-                "earlier settings, the command is refused.",
+        .more = "Reservations that were added by command stay, or move back with a subnet that "
+                "was renumbered. If one of them conflicts with the earlier settings, the command "
+                "is refused.",
         .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE)),
         .run = ctl_settings_rollback,
     },

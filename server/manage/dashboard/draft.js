@@ -40,7 +40,7 @@ export function meet(live, winner) {
   return write(text);
 }
 
-export const put = (body, query, version) => ask(`/v1/settings?${new URLSearchParams({ ...query, renumber: "yes" })}`,
+export const put = (body, query, version) => ask(`/v1/settings?${new URLSearchParams(query)}`,
   { method: "PUT", body, patienceMs: APPLY_PATIENCE_MS, headers: { "Content-Type": "application/yaml", ...(version >= 0 ? ifMatch(version) : { "If-Match": "*" }) } });
 export const asFile = (text) => withEndsOf(draft.live.source, text);
 export const tryOut = (text) => put(text, { "dry-run": "yes" });

@@ -9,7 +9,7 @@ import { editorOf } from "./editor.js";
 import { adder, fieldsOf, form, idOf, itemsOf, listOf, remover } from "./form.js";
 import { addNetwork, grown } from "./prepare.js";
 import { servingAlone, servingWithoutQuorum } from "./quorum.js";
-import { offerToMove } from "./renumber.js";
+import { askOffer, offerToMove } from "./renumber.js";
 import { effectOf, review, subnetsOf, warningsOf } from "./review.js";
 import { changed, go, keep, redraw, state, where } from "./state.js";
 import { act, explain, tell, whyNot } from "./tell.js";
@@ -158,13 +158,13 @@ export function render({ live, versions }, { rest: [name], query }) {
         : "There are no settings yet: no client gets an address."));
     }
     const n = changesIn(draft.base, draft.text).reduce((sum, c) => sum + Math.max(c.to - c.from, c.lines.length), 0);
-    const offer = verdict && !form.isLocked && offerToMove(draft.text, [draft.base, draft.text].map(subnetsOf), moveAlong);
-    const { forecast, error } = offer?.canMove && verdict.error ? {} : verdict ?? {}, problems = error?.problem?.problems; // the move may mend them
+    const offer = verdict?.text === draft.text && verdict.offer;
+    const { forecast, error } = offer?.moved > 0 && verdict.error ? {} : verdict ?? {}, problems = error?.problem?.problems; // the move may mend them
     if (verdict) for (const input of fields.querySelectorAll("[aria-invalid=true]:not(.unwritten)")) input.say();
     draw(words, h("b", {}, `Draft: ${plural(n, "line")} changed. `), forecast ? `${effectOf(forecast)}.`
       : problems ? `It has ${plural(error.problem.count, "error")}.` : error && whyNot(error),
     !draft.isKept && " This browser cannot keep the draft: leave the page open.");
-    draw(found, offer?.content, warningsOf(forecast ?? error?.problem), forecast && problemsOf(forecast.notes), problems && problemsOf(problems, true));
+    draw(found, offer && offerToMove(offer, moveAlong), warningsOf(forecast ?? error?.problem), forecast && problemsOf(forecast.notes), problems && problemsOf(problems, true));
     draw(bar, h("div", { class: `draft-bar ${error ? "bad" : ""}` }, words, button("Discard", discard),
       !verdict?.error?.problem?.problems && !draft.collisions.length && mayChange("admin") && h("button", { id: "look", class: "button main", title: "Enter in a field, or Ctrl-Enter", onclick: look }, "Review and apply"), found));
   }
@@ -179,9 +179,11 @@ export function render({ live, versions }, { rest: [name], query }) {
     }
     cancelCheck = later(async () => {
       first?.();
+      const [olds, news] = [draft.base, text].map((all) => subnetsOf(all).map((s) => s.subnet).join());
+      const offer = olds !== news && !form.isLocked && await askOffer(text).catch(() => null); // the dry run tells a failure
       const said = isDraft() && await tryOut(text).then((forecast) => ({ forecast }), (error) => ({ error }));
       if (text !== draft.text || !bar.isConnected) return;
-      verdict = said;
+      verdict = said && { ...said, offer, text };
       showBar();
     }, ms);
   }

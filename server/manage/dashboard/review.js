@@ -9,7 +9,7 @@ import { listOf } from "./form.js";
 import { caveatOf, getsOf, isRisky } from "./gets.js";
 import { askMap, blankCells, cellsOf, picture, withPools } from "./map.js";
 import { nodeName } from "./nodes.js";
-import { asMoved, renumberedIn, stepsOf } from "./renumber.js";
+import { renumberedIn, stepsOf } from "./renumber.js";
 import { ASKS, field, propose } from "./tell.js";
 import { count, listed, plural, prose, sentence } from "./words.js";
 import { parse, same } from "./yaml.js";
@@ -114,7 +114,7 @@ export async function undo(earlier, live) {
 export async function review(body, { title, done, live = draft.live, comment = "", forecast, warnings = [], show = propose }) {
   forecast ??= await tryOut(body);
   const { source, version } = live, { hits } = forecast;
-  const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast), steps = await stepsOf(forecast);
+  const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast), steps = stepsOf(forecast);
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0), names = await namesOf(hits, total);
   show({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
@@ -122,7 +122,7 @@ export async function review(body, { title, done, live = draft.live, comment = "
       `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),
     total > 0 && h("p", {}, names,
     !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
-    fields: [h("div", { class: "review stack" }, steps, getsOf(asMoved(forecast)), maps, diffOf(before, after)),
+    fields: [h("div", { class: "review stack" }, steps, getsOf(forecast), maps, diffOf(before, after)),
       field("Why?", { name: "comment", value: comment, maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
     verb: "Apply",
     isGrave: isRisky(forecast) || forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,

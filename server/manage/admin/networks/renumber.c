@@ -8,134 +8,86 @@
 #include "proto/dhcp/option.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/loop_read.h"
-#include "server/manage/admin/reservations/change_set.h"
+#include "server/manage/admin/networks/renumber_text.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
-#include "server/services/json/member.h"
 
 /* --- the subnets that are replaced --- */
 
-struct current_networks {
-    unsigned n;
-
-    struct current_network {
-        struct bytes name;
-        struct ip4_prefix *subnets;
-        unsigned n_subnets;
-    } *at;
-};
-
 /* On the loop thread. */
-static bool copy_networks(struct call *call, const struct admin_sources *sources)
+static bool copy_subnets(struct call *call, const struct admin_sources *sources)
 {
-    const struct settings *s = network_map_settings(store_map(sources->store));
-    struct current_networks *all = call->input;
+    const struct network_map *map = store_map(sources->store);
 
-    all->at = arena_array(&call->arena, s->n_networks + 1u, sizeof *all->at);
-    for (; all->at != NULL && all->n < s->n_networks; all->n++) {
-        const struct network *n = &s->networks[all->n];
-        struct current_network *copy = &all->at[all->n];
-
-        copy->name = arena_copy(&call->arena, n->name);
-        copy->subnets = arena_array(&call->arena, n->n_subnets + 1u, sizeof *copy->subnets);
-        for (; copy->subnets != NULL && copy->n_subnets < n->n_subnets; copy->n_subnets++) {
-            copy->subnets[copy->n_subnets] = n->subnets[copy->n_subnets].prefix;
-        }
-    }
+    *(struct subnet_list *)call->input = subnet_list_of(network_map_settings(map), &call->arena);
+    call->version = network_map_version(map);
     return false;
 }
 
-static bool is_same(struct ip4_prefix a, struct ip4_prefix b)
+/* Returns a call whose input is the struct subnet_list of the current settings, or NULL. */
+static struct call *read_subnets(const struct http_request *request, struct http_answer *answer)
 {
-    return ip4_equal(a.network, b.network) && a.length == b.length;
+    static const struct call_task task = { copy_subnets, NULL };
+    static const struct subnet_list none = { .n = 0 };
+    struct call *call = handler_read(request, &task, &none, sizeof none, answer);
+
+    return call != NULL && call->arena.is_exhausted ? call_free(call) : call;
 }
 
-static bool had_subnet(const struct current_network *n, struct ip4_prefix prefix)
+/* The role `read` may ask this, so large files are parsed one at a time. */
+void api_renumber_settings(const struct http_request *request, struct http_answer *answer)
 {
-    for (unsigned i = 0; i < n->n_subnets; i++) {
-        if (is_same(n->subnets[i], prefix)) {
-            return true;
-        }
+    if (query_gate_enter(request->gate) != 0) {
+        handler_query_error(answer, ROWS_BUSY, NULL);
+        return;
     }
-    return false;
-}
 
-static void pair_subnets(struct renumbering *r, const struct current_network *before)
-{
-    const struct network *after = network_map_by_name(r->target, before->name);
-    struct subnet_move *moves = r->moves + r->n_moves;
-    unsigned n_lost = 0, n_gained = 0;
+    struct call *call = read_subnets(request, answer);
 
-    for (unsigned i = 0; after != NULL && i < before->n_subnets; i++) {
-        const struct ip4_prefix from = before->subnets[i];
-        const struct subnet *kept = network_map_subnet_of(r->target, from.network, NULL);
+    if (call != NULL) {
+        const struct subnet_list *before = call->input;
 
-        if (kept == NULL || !is_same(kept->prefix, from)) {
-            moves[n_lost++] =
-                (struct subnet_move){ .network = arena_copy(&r->arena, after->name), .from = from };
-        }
+        http_answer_json(
+            answer,
+            MHD_HTTP_OK,
+            renumber_text(request->body, *before, http_argument(request, "tried")));
     }
-    for (unsigned i = 0; n_lost > 0 && i < after->n_subnets; i++) {
-        if (!had_subnet(before, after->subnets[i].prefix) && n_gained++ < n_lost) {
-            moves[n_gained - 1].to = after->subnets[i].prefix;
-        }
-    }
-    r->n_moves += n_gained == n_lost ? n_lost : 0;
+    (void)call_free(call);
+    query_gate_leave(request->gate);
 }
 
 static bool find_moves(
-    const struct http_request *request, struct http_answer *answer, struct renumbering *r)
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings *settings,
+    struct renumbering *r)
 {
-    static const struct call_task task = { copy_networks, NULL };
-    static const struct current_networks none = { .n = 0 };
-    struct call *call = handler_read(request, &task, &none, sizeof none, answer);
+    struct call *call = read_subnets(request, answer);
 
     if (call == NULL) {
         return false;
     }
 
-    const struct current_networks *all = call->input;
-    size_t n = 1;
+    const struct subnet_list *before = call->input;
 
-    for (unsigned i = 0; i < all->n; i++) {
-        n += all->at[i].n_subnets;
+    r->version = call->version;
+    r->moves = subnet_moves_find(*before, subnet_list_of(settings, &r->arena), &r->arena);
+    for (unsigned i = 0; i < r->moves.n; i++) {
+        r->moves.at[i].network = arena_copy(&r->arena, r->moves.at[i].network);
     }
-    r->moves = call->arena.is_exhausted ? NULL : arena_array(&r->arena, n, sizeof *r->moves);
-    for (unsigned i = 0; r->moves != NULL && i < all->n; i++) {
-        pair_subnets(r, &all->at[i]);
-    }
+    r->n_rows_of = arena_array(&r->arena, r->moves.n + 1u, sizeof *r->n_rows_of);
     (void)call_free(call);
-    return r->moves != NULL;
+    return !r->arena.is_exhausted;
 }
 
 /* --- addresses --- */
 
-static const struct subnet_move *move_of(const struct renumbering *r, struct ip4 a)
-{
-    for (unsigned i = 0; !ip4_is_any(a) && i < r->n_moves; i++) {
-        if (ip4_prefix_contains(r->moves[i].from, a)) {
-            return &r->moves[i];
-        }
-    }
-    return NULL;
-}
-
 /* Returns the new place of @a, or @a if it stays or has none. */
 static struct ip4 moved(const struct renumbering *r, struct ip4 a)
 {
-    const struct subnet_move *m = move_of(r, a);
+    const struct subnet_move *m = subnet_moves_of(&r->moves, a);
+    const struct ip4 place = m == NULL ? IP4_ANY : subnet_moves_place(&r->moves, m, a);
 
-    if (m == NULL || ip4_prefix_overlaps(m->from, m->to) ||
-        network_map_subnet_of(r->target, a, NULL) != NULL) {
-        return a;
-    }
-
-    const struct ip4 last = ip4_prefix_last(m->to);
-    const uint32_t offset = a.value - m->from.network.value;
-
-    if (ip4_equal(a, ip4_prefix_last(m->from))) {
-        return last;
-    }
-    return offset < last.value - m->to.network.value ? ip4_of(m->to.network.value + offset) : a;
+    return ip4_is_any(place) ? a : place;
 }
 
 /* Returns @o with its addresses moved, if it is a list of addresses or of routes. */
@@ -165,7 +117,7 @@ static bool move_row(struct renumbering *r, const struct operator_reservation *r
 {
     const struct option_list old = row->value.options;
     struct option_value *options = arena_array(&r->arena, old.n + 1u, sizeof *options);
-    const struct subnet_move *m = move_of(r, ip4_of(row->subnet_id));
+    const struct subnet_move *m = subnet_moves_of(&r->moves, ip4_of(row->subnet_id));
     struct operator_reservation next = { .id = row->id, .version = row->version };
     struct reservation value = row->value;
 
@@ -182,6 +134,10 @@ static bool move_row(struct renumbering *r, const struct operator_reservation *r
     }
     if (next.subnet_id == row->subnet_id && bytes_equal(next.encoded, row->encoded)) {
         return true;
+    }
+    m = m != NULL ? m : subnet_moves_of(&r->moves, row->value.address);
+    if (m != NULL) {
+        r->n_rows_of[m - r->moves.at]++;
     }
     r->rows[r->n_rows++] = next;
     return reservation_decode(next.encoded, &r->arena, &r->rows[r->n_rows - 1].value) == 0;
@@ -203,8 +159,8 @@ static bool have_room(
     for (unsigned at = 0; (row = reservation_table_next(rows, &at)) != NULL;) {
         const struct ip4 a = row->value.address;
 
-        if (move_of(r, a) != NULL && network_map_subnet_of(r->target, a, NULL) == NULL &&
-            n++ < STUCK_SHOWN) {
+        if (subnet_moves_of(&r->moves, a) != NULL &&
+            network_map_subnet_of(r->target, a, NULL) == NULL && n++ < STUCK_SHOWN) {
             first = first == 0 ? row->id : first;
             strbuf_printf(&out, "%s %s", n > 1 ? "," : "", ip4_format(a, text));
         }
@@ -263,37 +219,41 @@ static bool move_rows(struct renumbering *r, struct operator_data *d, struct htt
 bool renumbering_plan(
     const struct http_request *request,
     struct http_answer *answer,
-    struct bytes document,
+    const struct settings_file *settings,
     struct renumbering *ret_plan)
 {
     struct renumbering *r = ret_plan;
-    struct settings_document *settings = NULL;
+    struct settings_document *document = NULL;
     struct operator_data current = { .source = NULL };
 
     *r = (struct renumbering){ .target = NULL };
     arena_init(&r->arena);
-
-    bool is_good = settings_decode(document, &settings) == 0 &&
-                   network_map_new(&r->target, settings, 1) == 0 && find_moves(request, answer, r);
-
-    if (is_good && r->n_moves > 0) {
-        is_good = operator_data_of_database(request->database, &current) == 0;
-        if (!is_good) {
-            http_problem(
-                answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
-        }
-        is_good = is_good && move_rows(r, &current, answer);
-        operator_data_deinit(&current);
+    if (!find_moves(request, answer, &settings->value, r)) {
+        return false;
     }
+    if (r->moves.n == 0) {
+        return true;
+    }
+    if (settings_decode(settings->encoded, &document) != 0 ||
+        network_map_new(&r->target, document, 1) != 0) {
+        return false;
+    }
+    if (operator_data_of_database(request->database, &current) != 0) {
+        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+    } else if (move_rows(r, &current, answer)) {
+        r->described = renumbering_describe(request, answer, r, current.blocks);
+    }
+    operator_data_deinit(&current);
     if (r->n_rows == 0) {
         r->target = network_map_free(r->target);
     }
-    return is_good && !r->arena.is_exhausted;
+    return r->described != NULL && !r->arena.is_exhausted;
 }
 
 void renumbering_deinit(struct renumbering *r)
 {
     r->target = network_map_free(r->target);
+    json_decref(r->described);
     arena_deinit(&r->arena);
 }
 
@@ -315,8 +275,7 @@ static struct reservation_change *changes_of(const struct renumbering *r, struct
     return arena->is_exhausted ? NULL : changes;
 }
 
-/* Runs the change set of @r, for which @set has the rest. Returns its result, or NULL. */
-static json_t *run(
+json_t *renumbering_apply(
     const struct http_request *request,
     struct http_answer *answer,
     const struct renumbering *r,
@@ -351,62 +310,10 @@ static json_t *run(
 bool renumbering_try(
     const struct http_request *request, struct http_answer *answer, const struct renumbering *r)
 {
-    json_t *result = run(request, answer, r, (struct change_set){ .is_dry_run = true });
+    json_t *result =
+        renumbering_apply(request, answer, r, (struct change_set){ .is_dry_run = true });
     const bool fits = result != NULL;
 
     json_decref(result);
     return fits;
-}
-
-void renumbering_apply(
-    const struct http_request *request,
-    struct http_answer *answer,
-    const struct renumbering *r,
-    uint64_t version)
-{
-    const struct change_set set = {
-        .settings_version = version == UINT64_MAX ? 0 : version,
-        .comment = http_argument(request, "comment"),
-    };
-    json_t *result = run(request, answer, r, set);
-
-    if (result != NULL) { /* the `version` of this route is that of the settings */
-        answer->etag = (uint64_t)member_number(result, "settings_version");
-        (void)json_object_set_new(result, "version", json_integer((json_int_t)answer->etag));
-        http_answer_json(answer, MHD_HTTP_OK, result);
-    }
-}
-
-static int count_rows(const struct renumbering *r, struct ip4_prefix subnet)
-{
-    int n = 0;
-
-    for (unsigned i = 0; i < r->n_rows; i++) {
-        n += ip4_prefix_contains(subnet, r->rows[i].value.address) ||
-             ip4_prefix_contains(subnet, ip4_of(r->rows[i].subnet_id));
-    }
-    return n;
-}
-
-json_t *renumbering_json(const struct renumbering *r)
-{
-    json_t *list = json_array();
-    char from[IP4_PREFIX_TEXT_MAX], to[IP4_PREFIX_TEXT_MAX];
-
-    for (const struct subnet_move *m = r->moves; m < r->moves + r->n_moves; m++) {
-        (void)json_array_append_new(
-            list,
-            json_pack(
-                "{s:s%, s:s, s:s, s:i}",
-                "network",
-                (const char *)m->network.at,
-                m->network.n,
-                "from",
-                ip4_prefix_format(m->from, from),
-                "to",
-                ip4_prefix_format(m->to, to),
-                "reservations",
-                count_rows(r, m->to)));
-    }
-    return list;
 }

@@ -18,6 +18,7 @@
 #include "server/manage/admin/networks/settings_harms.h"
 #include "server/manage/admin/networks/settings_warnings.h"
 #include "server/manage/review/changes.h"
+#include "server/services/json/member.h"
 #include "storage/state/forecast.h"
 
 /* /v1/settings: reads the current and earlier versions of the settings, and applies a new
@@ -92,7 +93,8 @@ struct origin {
     char file[OUTDATED_NAME_MAX]; /* empty: an edit of the current version */
     struct outdated outdated;
     const struct network_map *rows; /* that come with them, from a backup or moved; or NULL */
-    const struct renumbering *renumbering; /* NULL unless it is asked for */
+    const struct renumbering *renumbering; /* or NULL */
+    bool is_unchanged;                     /* of a dry run: these are the current settings */
 };
 
 struct settings_input {
@@ -340,7 +342,8 @@ static void answer_forecast(
         (void)json_object_set(json, "undoes", origin->outdated.undoes);
     }
     if (origin->renumbering != NULL) {
-        (void)json_object_set_new(json, "renumbered", renumbering_json(origin->renumbering));
+        (void)json_object_set_new(json, "unchanged", json_boolean(origin->is_unchanged));
+        renumbering_amend_review(origin->renumbering, json);
     }
     http_answer_json(answer, MHD_HTTP_OK, json);
 }
@@ -524,6 +527,16 @@ void settings_reapply(const struct http_request *request, struct http_answer *fi
 
 /* --- applying --- */
 
+/* Returns whether the body is identical to the settings in @row. */
+static bool is_in_force(
+    const struct http_request *request, const json_t *row, const struct settings *parsed)
+{
+    char changes[SETTINGS_DEFAULTS_TEXT_MAX];
+
+    return row != NULL && bytes_equal(source_of(row), request->body) &&
+           !is_stored_otherwise(request, parsed, changes);
+}
+
 /* If the body is identical to the current settings, answers "unchanged" without a log entry.
  * Returns false if it differs, or if If-Match names another version. */
 static bool answer_unchanged(
@@ -534,10 +547,8 @@ static bool answer_unchanged(
 {
     json_t *row = find_in_force(request);
     uint64_t version = version_of(row);
-    char changes[SETTINGS_DEFAULTS_TEXT_MAX];
-    bool is_same = row != NULL && bytes_equal(source_of(row), request->body) &&
-                   (expected_version == UINT64_MAX || expected_version == version) &&
-                   !is_stored_otherwise(request, parsed, changes);
+    bool is_same = (expected_version == UINT64_MAX || expected_version == version) &&
+                   is_in_force(request, row, parsed);
 
     if (is_same) {
         answer->etag = version;
@@ -631,17 +642,36 @@ static bool read_arguments(
         !handler_read_if_match(request, answer, &ret->version)) {
         return false;
     }
-    if (ret->renumbers && (http_header(request, MHD_HTTP_HEADER_IF_MATCH) == NULL ||
-                           http_header(request, API_FILE_HEADER) != NULL)) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "renumber=yes is for an edit of the current settings: send If-Match, and "
-            "no " API_FILE_HEADER,
-            NULL);
-        return false;
-    }
+    ret->renumbers |= http_argument(request, "renumber") == NULL;
     return comment_is_good(request, answer);
+}
+
+static void apply_with_rows(
+    const struct http_request *request,
+    struct http_answer *answer,
+    uint64_t version,
+    const struct origin *origin)
+{
+    const struct change_set set = {
+        .settings_version = version,
+        .comment = http_argument(request, "comment"),
+        .settings_file = bytes_of_text(origin->file),
+        .undone_since = origin->outdated.since,
+    };
+    json_t *result = renumbering_apply(request, answer, origin->renumbering, set);
+
+    if (result != NULL) { /* the `version` of this route is that of the settings */
+        answer->etag = (uint64_t)member_number(result, "settings_version");
+        (void)json_object_update_new(
+            result,
+            json_pack(
+                "{s:I, s:O*}",
+                "version",
+                (json_int_t)answer->etag,
+                "undoes",
+                origin->outdated.undoes));
+        http_answer_json(answer, MHD_HTTP_OK, result);
+    }
 }
 
 static void apply(
@@ -651,12 +681,15 @@ static void apply(
     struct put_arguments a,
     const struct origin *origin)
 {
+    if (origin->rows != NULL && a.version == UINT64_MAX) {
+        a.version = origin->renumbering->version;
+    }
     if ((!a.is_forced || a.is_strict) &&
         !passes_review(request, answer, settings, origin, &a.version)) {
         return;
     }
     if (origin->rows != NULL) {
-        renumbering_apply(request, answer, origin->renumbering, a.version);
+        apply_with_rows(request, answer, a.version, origin);
     } else {
         handler_answer_change(request, answer, settings_call(request, settings, a.version, origin));
     }
@@ -669,19 +702,29 @@ static void put_settings(
     struct put_arguments a,
     const struct renumbering *plan)
 {
-    struct origin origin = { .rows = plan == NULL ? NULL : plan->target, .renumbering = plan };
+    struct origin origin = { .rows = plan->target, .renumbering = plan };
     json_t *judgement = judge(request, answer, settings, origin.rows);
 
     if (judgement == NULL || !settings_level_allows(request, answer, settings) ||
         !find_origin(request, answer, &origin)) {
         /* the error is in @answer */
     } else if (a.is_dry_run) {
+        json_t *row = find_in_force(request);
+
+        origin.is_unchanged = is_in_force(request, row, &settings->value);
+        json_decref(row);
         if (origin.rows == NULL || renumbering_try(request, answer, plan)) {
             answer_dry_run(request, answer, settings, &origin, a.is_strict);
         }
     } else if (
         origin.rows != NULL || !answer_unchanged(request, answer, &settings->value, a.version)) {
         apply(request, answer, settings, a, &origin);
+    }
+    if (answer->status == MHD_HTTP_OK && (a.is_dry_run || plan->described != NULL)) {
+        (void)json_object_set_new(
+            judgement,
+            "renumbered",
+            plan->described != NULL ? json_incref(plan->described) : json_array());
     }
     add_judgement(answer, judgement);
     json_decref(judgement);
@@ -693,16 +736,13 @@ void api_put_settings(const struct http_request *request, struct http_answer *an
     struct put_arguments a = { .version = UINT64_MAX };
     struct settings_file *settings =
         read_arguments(request, answer, &a) ? settings_read(request, answer) : NULL;
-    struct renumbering plan;
+    struct renumbering plan = { .target = NULL };
 
-    if (settings != NULL && a.renumbers) {
-        if (renumbering_plan(request, answer, settings->encoded, &plan)) {
-            put_settings(request, answer, settings, a, &plan);
-        }
-        renumbering_deinit(&plan);
-    } else if (settings != NULL) {
-        put_settings(request, answer, settings, a, NULL);
+    arena_init(&plan.arena);
+    if (settings != NULL && (!a.renumbers || renumbering_plan(request, answer, settings, &plan))) {
+        put_settings(request, answer, settings, a, &plan);
     }
+    renumbering_deinit(&plan);
     settings = settings_file_free(settings);
 }
 

@@ -495,7 +495,9 @@ static json_t *undo_of(const struct run *r)
 static json_t *result_of(const struct run *r, const struct call *call)
 {
     const struct call none = { .result = r->drafts->last_put, .is_unchanged = true };
-    const char *file = json_string_value(json_object_get(r->current, "file"));
+    const char *file = r->set->settings.n > 0
+                           ? NULL /* as after any edit of the whole text */
+                           : json_string_value(json_object_get(r->current, "file"));
     const json_t *index = json_object_get(r->current, "applied_index");
     const struct call *last = call != NULL ? call : &none;
     json_t *result = change_done_json(last, last->result.index);
@@ -585,6 +587,8 @@ static json_t *propose(struct run *r)
 
         settings.document = r->file->encoded;
         settings.source = r->request.body;
+        settings.file = r->set->settings_file;
+        settings.undone_since = r->set->undone_since;
         settings.comment = bytes_of_text(comment == NULL ? "" : comment);
     }
 

@@ -38,9 +38,11 @@ struct reservation_change {
 struct change_set {
     struct reservation_change *changes;
     unsigned n;
-    struct bytes settings;     /* a new text, to which the changes then apply; or empty */
-    uint64_t settings_version; /* that the settings must still have; 0: any */
-    const char *comment;       /* of the new version of the settings, or NULL */
+    struct bytes settings;      /* a new text, to which the changes then apply; or empty */
+    uint64_t settings_version;  /* that the settings must still have; 0: any */
+    const char *comment;        /* of the new version of the settings, or NULL */
+    struct bytes settings_file; /* from which that text comes, or empty */
+    uint64_t undone_since;      /* as in PutSettings */
     bool is_dry_run;
     bool is_prompt;        /* as in struct call */
     bool may_edit_file;    /* change the settings although they are kept in a file */

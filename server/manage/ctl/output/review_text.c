@@ -82,11 +82,32 @@ static void print_change(const json_t *change)
         member_text(change, "has"));
 }
 
+void review_text_print_moves(const json_t *answer)
+{
+    const json_t *moves = json_object_get(answer, "renumbered");
+
+    for (size_t i = 0; i < json_array_size(moves); i++) {
+        const json_t *move = json_array_get(moves, i), *steps = json_object_get(move, "steps");
+
+        if (json_array_size(steps) > 0) {
+            review_text_line(
+                "In %s, %s becomes %s, with its reservations. What you must do yourself:",
+                member_text(move, "network"),
+                member_text(move, "from"),
+                member_text(move, "to"));
+        }
+        for (size_t k = 0; k < json_array_size(steps); k++) {
+            review_text_line("  %zu. %s", k + 1, json_string_value(json_array_get(steps, k)));
+        }
+    }
+}
+
 void review_text_print(const json_t *review)
 {
     const json_t *subnets = json_object_get(review, "subnets");
     const json_t *changes = json_object_get(review, "changes");
 
+    review_text_print_moves(review);
     for (size_t i = 0; i < json_array_size(subnets); i++) {
         print_subnet(json_array_get(subnets, i));
     }

@@ -151,9 +151,13 @@ bool ctl_print_review(const json_t *forecast, const char *file)
     long long n_hit = member_number(forecast, "moves") + member_number(forecast, "refused") +
                       member_number(forecast, "dropped") + member_number(forecast, "rebinds");
     bool is_cut_off = json_array_size(json_object_get(forecast, "misplaced")) > 0;
+    const json_t *moves = json_object_get(forecast, "renumbered");
     bool is_risky =
         member_is_true(json_array_get(json_object_get(forecast, "changes"), 0), "risky");
 
+    for (size_t i = 0; i < json_array_size(moves); i++) {
+        is_risky |= member_number(json_array_get(moves, i), "reservations") > 0;
+    }
     ctl_print_undone(forecast, file);
     if (is_cut_off ||
         n_hit + member_number(forecast, "until_boot") + member_number(forecast, "by_class") > 0) {
@@ -219,11 +223,16 @@ static int print_answer(
     }
     if (ctl_wants_json(line)) {
         exit = ctl_print_json(json_incref(answer));
+    } else if (line->values[CTL_OPTION_DRY_RUN] != NULL && member_is_true(answer, "unchanged")) {
+        (void)puts("unchanged: these are the current settings");
     } else if (line->values[CTL_OPTION_DRY_RUN] != NULL) {
         ctl_print_undone(answer, file);
         print_forecast(answer, "nothing is changed; ");
         review_text_print(answer);
     } else {
+        if (!is_reviewed) {
+            review_text_print_moves(answer);
+        }
         print_applied(line, answer);
     }
     return line->values[CTL_OPTION_STRICT] != NULL && node_finds_harm(answer) ? CTL_REFUSED : exit;

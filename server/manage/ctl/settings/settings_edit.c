@@ -1,4 +1,5 @@
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -8,8 +9,10 @@
 
 #include "server/manage/ctl/common/spawn.h"
 #include "server/manage/ctl/output/json_out.h"
+#include "server/manage/ctl/output/review_text.h"
 #include "server/manage/ctl/settings/editor.h"
 #include "server/manage/ctl/settings/settings.h"
+#include "server/services/json/member.h"
 
 /*
  * `leasehold settings edit` applies what the editor saves; an unchanged file cancels it. If someone
@@ -26,12 +29,13 @@
 #define DRAFT_PREFIX "leasehold-settings-"
 #define DRAFT_SUFFIX ".yaml"
 
-enum { DIFF3_CONFLICTS = 1, FD_PATH_MAX = 32 };
+enum { DIFF3_CONFLICTS = 1, FD_PATH_MAX = 32, QUERY_MAX = 2048 };
 
 struct draft {
     char path[PATH_MAX];
     uint64_t version;
-    char *base; /* the text of that version */
+    char *base;            /* the text of that version */
+    char query[QUERY_MAX]; /* tells the node where its addresses were moved last */
 };
 
 /* --- the draft file --- */
@@ -266,6 +270,62 @@ static unsigned find_conflict(const char *text)
     return 0;
 }
 
+/* --- renumbering --- */
+
+static bool agrees_to_move(const struct ctl_line *line, const json_t *offer)
+{
+    const json_t *says = json_object_get(offer, "says");
+    const bool has_agreed = line->values[CTL_OPTION_YES] != NULL;
+
+    for (size_t i = 0; !ctl_wants_json(line) && i < json_array_size(says); i++) {
+        review_text_line("%s", json_string_value(json_array_get(says, i)));
+    }
+    (void)fflush(stdout);
+    if (json_object_get(offer, "stuck") != NULL) {
+        (void)ctl_fail(0, "%s", member_text(offer, "stuck"));
+    }
+    if (member_number(offer, "moved") == 0 || has_agreed) {
+        return member_number(offer, "moved") > 0;
+    }
+    if (!ctl_is_interactive(line)) {
+        (void)ctl_fail(0, "to move them along, add --yes");
+        return false;
+    }
+    return ctl_confirm(stdin, "move them along?", true);
+}
+
+/* If the draft replaces a subnet, offers to move its addresses along, and writes the new *@text
+ * to the file too. Returns the exit code. */
+static int offer_to_move(const struct ctl_line *line, struct draft *d, char **text)
+{
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(renumber_settings),
+                                          .query = d->query,
+                                          .body = bytes_of_text(*text),
+                                          .type = "application/yaml" };
+    struct node_response answer;
+    int exit = node_call(&request, NULL, &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    if (agrees_to_move(line, answer.body)) {
+        const int fd = open(d->path, O_WRONLY | O_TRUNC | O_CLOEXEC);
+
+        free(*text);
+        *text = strdup(member_text(answer.body, "source"));
+        if (*text == NULL || !write_text(fd, *text)) {
+            exit = ctl_fail(CTL_REFUSED, "%s: %s", d->path, strerror(errno));
+        }
+        (void)close(fd);
+        d->query[0] = '\0';
+        (void)url_add_parameter(
+            d->query, sizeof d->query, "tried", member_text(answer.body, "tried"));
+    }
+    node_response_deinit(&answer);
+    return exit;
+}
+
 /* --- applying --- */
 
 static bool has_edit(const struct draft *d, const char *text)
@@ -283,15 +343,11 @@ static int print_unchanged(const struct ctl_line *line, uint64_t version)
     return CTL_DONE;
 }
 
-/* Applies the draft's @text. If its base version is no longer active, merges it instead, and sets
+/* Applies the draft's *@text. If its base version is no longer active, merges it instead, and sets
  * *@ret_merged. */
-static int apply_text(
-    const struct ctl_line *line, struct draft *d, const char *text, bool *ret_merged)
+static int apply_text(const struct ctl_line *line, struct draft *d, char **text, bool *ret_merged)
 {
-    const struct settings_put put = { .text = bytes_of_text(text),
-                                      .name = d->path,
-                                      .version = d->version };
-    unsigned conflict = find_conflict(text);
+    unsigned conflict = find_conflict(*text);
     uint64_t active = d->version;
 
     if (conflict > 0) {
@@ -305,15 +361,26 @@ static int apply_text(
 
     int exit = ctl_get_settings_version(line, &active);
 
-    if (exit == CTL_DONE && !has_edit(d, text)) {
+    if (exit == CTL_DONE && !has_edit(d, *text)) {
         return print_unchanged(line, active);
     }
     if (exit == CTL_DONE && active != d->version) {
-        exit = merge(line, d, text, active);
+        exit = merge(line, d, *text, active);
         *ret_merged = exit == CTL_DONE;
         return exit;
     }
-    return exit == CTL_DONE ? ctl_put_settings(line, &put) : exit;
+    if (exit == CTL_DONE) {
+        exit = offer_to_move(line, d, text);
+    }
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+
+    const struct settings_put put = { .text = bytes_of_text(*text),
+                                      .name = d->path,
+                                      .version = d->version };
+
+    return ctl_put_settings(line, &put);
 }
 
 static int apply_draft(const struct ctl_line *line, struct draft *d)
@@ -325,7 +392,7 @@ static int apply_draft(const struct ctl_line *line, struct draft *d)
         char *text = read_text(d->path);
 
         is_merged = false;
-        exit = text == NULL ? CTL_REFUSED : apply_text(line, d, text, &is_merged);
+        exit = text == NULL ? CTL_REFUSED : apply_text(line, d, &text, &is_merged);
         free(text);
     }
     return exit;
