@@ -147,7 +147,7 @@ set_tests_properties(system.dashboard system.dashboard_settings system.machines 
   PROPERTIES RESOURCE_LOCK browser1 COST 800)
 set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit
   system.provider system.backup system.reverse_proxy system.two_nodes system.verdict system.setup_page system.join_page
-  system.replace system.year system.static_leases system.for_now_page system.named_clients
+  system.select system.replace system.year system.static_leases system.for_now_page system.named_clients
   PROPERTIES RESOURCE_LOCK browser2 COST 800)
 system_test(find)
 system_test(sockets6)

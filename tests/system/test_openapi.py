@@ -138,6 +138,11 @@ REQUESTS = [
     ("POST", "/v1/leases/192.168.77.160:label", {"label": "Copy room"}, {}, 200),
     ("POST", "/v1/leases/192.168.77.161:label", {"label": "Copy room"}, {}, 404),
     ("POST", "/v1/leases/192.168.77.160:label", None, {}, 400),
+    *(("POST", f"/v1/{act}{query}", None, headers, status)
+      for act in ("leases:release", "leases:revoke", "machines:release", "machines:revoke", "machines:unreserve",
+                  "machines:unblock", "reservations:remove", "blocks:remove")
+      for query, headers, status in (("?dry-run=yes&tag=x", {}, 200), ("", {}, 400), ("", {"If-Match": '"2"'}, 412))),
+    *(("POST", f"/v1/{act}?network=lan", None, {}, 409) for act in ("machines:unreserve", "reservations:remove")),
     ("POST", "/v1/leases/192.168.77.160:revoke", {"force": "x"}, {}, 400),
     ("POST", "/v1/leases/192.168.77.160:revoke", {"force": False}, {}, 200),
     ("POST", "/v1/leases/192.168.77.161:revoke", None, {}, 404),

@@ -1,14 +1,16 @@
-"""One way to select: each list takes the same keys, and no route ignores a parameter that it does not know."""
+"""One way to select: each list takes the same keys, and no route ignores a parameter, and one request changes a selection."""
 import json
 import pathlib
 import re
 import subprocess
 
 import pytest
+from browser import Browser
 from conftest import ask_for_text, no_crash, offline_ca_lab
 from https import offer
 from openapi import check
-from reservation_page import obtain4
+from rawclient import ACK, RawClient
+from reservation_page import obtain4, octets
 
 SETTINGS = """\
 names: {zone: campus.example}
@@ -20,7 +22,7 @@ networks:
         pools: [{range: 192.168.77.100-192.168.77.200}]
         reservations: [{hw-address: "02:00:00:00:01:09", address: 192.168.77.9, hostname: printer, tags: [old]}]
   - name: vlan40
-    subnets: [{subnet: 10.40.0.0/16}]
+    subnets: [{subnet: 10.40.0.0/16, pools: [{range: 10.40.200.1-10.40.203.254}]}]
     ipv6: {subnets: [{subnet: "2001:db8:40::/64"}]}
 """
 DESK, SCOPE, CAMERA, CARD, SIX = (f"02:00:00:00:01:0{n}" for n in range(1, 6))
@@ -118,3 +120,99 @@ def test_the_pages_of_a_selection_have_each_row_once(lab):
         ask(lab, "reservations:import", "POST", {"reservations": hosts[first:first + 1000]})
     cards = sorted(mac for host in hosts for mac in host["hw-address"])
     assert listed(lab, "reservation list", "hw_address", "tag=many") == cards
+
+
+def test_a_removal_shows_its_rows_asks_and_can_be_undone(lab):
+    many = "network=vlan40", "tag=many"
+    before = listed(lab, "reservation list", "id")
+    assert "and 3380 more\nselected: 3400 reservations\n" in run(lab, "reservation remove --dry-run", *many).stdout
+    assert "add --yes" in run(lab, "reservation remove", *many, code=1).stderr
+    assert "needs --where" in run(lab, "reservation remove 10.40.1.1 --dry-run", code=2).stderr
+    assert "either" in run(lab, "reservation remove 10.40.1.1 --yes", *many, code=2).stderr
+    assert "without a condition" in ask(lab, "reservations:remove", "POST", status=400)["detail"]
+    shown = ask(lab, "reservations:remove?tag=many&dry-run=yes", "POST")
+    ask(lab, "reservations", "POST", {"hw-address": "02:00:00:00:02:01", "address": "10.40.99.1", "tags": ["many"]})
+    ask(lab, "reservations:remove?tag=many", "POST", status=412, **{"If-Match": f'"{shown["etag"]}"'})
+    assert run(lab, "reservation remove --yes", "address=10.40.99.1").stdout.endswith("removed 1 reservation\n")
+    assert listed(lab, "reservation list", "id") == before
+    done = json.loads(run(lab, "reservation remove --yes --json", *many).stdout)
+    assert done["changed"] == 3400
+    assert listed(lab, "reservation list", "hostname") == ["camera", "camera", "printer", "scope", "six"]
+    ask(lab, "undo", "POST", {"undo": done["undo"]})
+    assert listed(lab, "reservation list", "id") == before
+    run(lab, "reservation remove --yes", *many)
+    assert run(lab, "reservation remove", *many).stdout == "selected: 0 reservations\n"
+
+
+def test_nothing_is_removed_if_the_settings_may_not_change(lab):
+    assert "kept in a file" in run(lab, "reservation remove --yes", "tag=old", code=1).stderr
+    assert listed(lab, "reservation list", "hostname", "tag=old") == ["printer", "scope"]
+    done = json.loads(run(lab, "reservation remove --yes --json --edit-settings", "tag=old").stdout)
+    assert done["changed"] == 2 and listed(lab, "reservation list", "hostname", "tag=old") == []
+    ask(lab, "undo", "POST", {"undo": done["undo"]})
+    assert listed(lab, "reservation list", "hostname", "tag=old") == ["printer", "scope"]
+
+
+def test_the_blocks_of_a_selection_are_lifted(lab):
+    assert run(lab, "block remove --yes", "network=vlan40").stdout.endswith("removed 2 blocks\n")
+    assert listed(lab, "block list", "value") == [CARD, "192.168.77.30"]
+    assert ask(lab, "machines:unblock?network=lan", "POST")["selected"] == 0
+    assert ask(lab, "machines:unblock?search=camera", "POST")["changed"] == 1
+    assert listed(lab, "block list", "value") == ["192.168.77.30"]
+
+
+def test_revoked_leases_are_not_renewed_and_the_others_are(lab):
+    def renews(mac):
+        client = RawClient(lab, lab.desk, mac=octets(mac))
+        is_kept = client.obtain().type == ACK and client.address == lab.leased[mac]
+        client.close()
+        return is_kept
+    guests = [{"address": f"10.40.{200 + n // 250}.{1 + n % 250}", "hw_address": f"02:00:00:09:{n >> 8:02x}:{n & 255:02x}",
+               "expires_at_ms": None} for n in range(600)]
+    for first in range(0, len(guests), 200):
+        ask(lab, "leases:import", "POST", {"leases": guests[first:first + 200]})
+    assert "selected: 600 leases" in run(lab, "lease revoke --dry-run", "network=vlan40").stdout
+    assert set(listed(lab, "lease list", "state")) == {"bound"}
+    assert run(lab, "lease release --yes", "network=vlan40").stdout.endswith("revoked 600 leases\n")  # they still run
+    assert set(listed(lab, "lease list", "state", "network=vlan40")) == {"revoked"}
+    assert run(lab, "lease revoke --yes", "network=vlan40").stdout == "selected: 0 leases\n"
+    assert run(lab, "lease release --force --yes", "network=vlan40").stdout.endswith("released 600 leases\n")
+    assert set(listed(lab, "lease list", "state", "network=vlan40")) == {"released"}
+    assert renews(DESK)
+    run(lab, "lease revoke --yes", "hostname=desk")
+    assert not renews(DESK) and renews(SCOPE)
+
+
+def test_the_page_changes_all_clients_of_a_network_and_nothing_in_another(lab, tmp_path):
+    (tmp_path / "network.yaml").write_text(ask(lab, "settings")["source"] + "# kept here\n")
+    lab.node.ctl("settings", "apply", str(tmp_path / "network.yaml"))
+    for n in range(8):
+        desk = {"hw-address": f"02:00:00:00:03:0{n}", "address": f"192.168.77.4{n}", "comment": f"Стол {n}"}
+        ask(lab, "reservations", "POST", desk)
+    ask(lab, "reservations", "POST", {"hw-address": SCOPE, "address": "10.40.0.21", "hostname": "visitor"})
+    before = listed(lab, "reservation list", "id")
+    with Browser(lab.node.namespace, lab.folder) as page:
+        page.enter(lab.node, "admin", "networks/lan")
+        page.click("Its clients")
+        page.sees("Only those in lan", "1 to 11 of 11 clients")
+        page.looks_right("select-network")
+        page.click("Change all 11")
+        page.looks_right("select-acts")
+        page.click("Remove their reservations")
+        page.sees("Remove 10 reservations", "and 5 more")
+        page.looks_right("select-remove")
+        page.click("Remove")
+        page.click("Change them here")
+        page.sees("Removed 10 reservations.")
+        assert listed(lab, "reservation list", "hostname") == ["camera", "camera", "six", "visitor"]
+        page.click("Undo")
+        page.sees("Undone")
+        assert listed(lab, "reservation list", "id") == before
+        page.click("Change all 11")
+        page.click("Free their addresses")
+        page.sees("This cannot be undone.")
+        page.looks_right("select-free")
+        page.field("These clients are gone").click()
+        page.click("End")
+        page.sees("Ended")
+        assert "bound" not in listed(lab, "lease list", "state")

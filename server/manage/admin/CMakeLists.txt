@@ -59,6 +59,9 @@ add_library(admin STATIC
   admin.c
   dashboard.c
   routes.c
+  acts/act.c
+  acts/end_leases.c
+  acts/remove_rows.c
   cluster/account_keeper.c
   cluster/accounts.c
   cluster/backup_passphrase.c

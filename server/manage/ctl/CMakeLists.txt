@@ -23,6 +23,7 @@ add_library(ctl STATIC
   output/screen.c
   output/sql_rows.c
   output/table.c
+  api/act.c
   api/added_reservations.c
   api/change.c
   api/node_client.c

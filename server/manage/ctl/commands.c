@@ -19,6 +19,10 @@
         OPT(BOOT_FILE), OPT(SERVER_NAME), OPT(CLASS), OPT(COMMENT), OPT(TAG), OPT(ADDRESS6), \
         OPT(PREFIX), OPT(INTERFACE_ID), OPT(SUBSCRIBER_ID), OPT(RELAY_ID), OPT(NETWORK),     \
         OPT(EDIT_SETTINGS)
+#define MANY_OPTIONS OPT(WHERE), OPT(DRY_RUN), OPT(YES)
+#define MANY_MORE(list)                        \
+    "\n\nWith --where it takes all that " list \
+    " selects. It shows them and asks; a script adds --yes."
 #define BLOCK_OPTIONS \
     API, OPT(JSON), OPT(CLIENT_ID), OPT(HW_ADDRESS), OPT(HW_PREFIX), OPT(ADDRESS), OPT(DUID)
 
@@ -245,12 +249,14 @@ const struct ctl_command ctl_commands[] = {
     },
     {
         .name = "reservation remove",
-        .arguments = "ADDRESS|ID",
+        .arguments = "[ADDRESS|ID]",
         .request = REQUEST(delete_reservation),
         .done = "removed reservation",
         .more = "The client keeps the address until its lease ends. For a reservation of the "
-                "settings, see reservation set.",
-        .options = OPTIONS(API, OPT(JSON), OPT(EDIT_SETTINGS)),
+                "settings, see reservation set." MANY_MORE("reservation list"),
+        .options = OPTIONS(API, OPT(JSON), OPT(EDIT_SETTINGS), MANY_OPTIONS),
+        .run = ctl_act,
+        .many = { REQUEST(remove_reservations), "removed", "reservation", "reservations" },
     },
     {
         .name = "block list",
@@ -273,8 +279,10 @@ const struct ctl_command ctl_commands[] = {
         .name = "block remove",
         .request = REQUEST(delete_block),
         .done = "unblocked",
-        .options = OPTIONS(BLOCK_OPTIONS, OPT(EDIT_SETTINGS)),
-        .run = ctl_block_change,
+        .more = "Name the block as for block add." MANY_MORE("block list"),
+        .options = OPTIONS(BLOCK_OPTIONS, OPT(EDIT_SETTINGS), MANY_OPTIONS),
+        .run = ctl_block_remove,
+        .many = { REQUEST(remove_blocks), "removed", "block", "blocks" },
     },
     {
         .name = "node list",

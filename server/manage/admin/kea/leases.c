@@ -287,7 +287,8 @@ void kea_lease_get(struct kea_call *c)
  * the address is held as long as the client was promised. */
 static void revoke_lease(struct kea_call *c, const struct lease_address *address)
 {
-    json_t *done = kea_change(c, one_lease_end_call(address, REVOCATION_AFTER_HOLD));
+    json_t *done =
+        kea_change(c, one_lease_end_call(address, (struct lease_ending){ .is_release = false }));
 
     if (done != NULL) {
         (void)kea_say(

@@ -1,6 +1,4 @@
-#include <stdio.h>
-#include <string.h>
-
+#include "server/manage/admin/common/change.h"
 #include "server/manage/admin/leases/one_lease.h"
 #include "storage/lease/hold.h"
 
@@ -8,8 +6,7 @@
 
 struct end_input {
     struct lease_address address;
-    enum revocation how;
-    bool spares_running; /* a lease that still runs is only revoked */
+    struct lease_ending ending;
 };
 
 static bool is_running(const struct lease_period *t, struct instant now)
@@ -20,12 +17,17 @@ static bool is_running(const struct lease_period *t, struct instant now)
 
 /* Returns how to end @t. Below FEATURE_UNLEASED_CLOSED, only a plain revocation closes a hold. */
 static enum revocation revocation_of(
-    struct call *call, const struct admin_sources *sources, const struct lease_period *t)
+    struct call *call,
+    const struct admin_sources *sources,
+    struct lease_ending ending,
+    const struct lease_period *t)
 {
-    const struct end_input *input = call->input;
+    const enum revocation how = ending.is_release  ? REVOCATION_RELEASE
+                                : ending.is_forced ? REVOCATION_AT_ONCE
+                                                   : REVOCATION_AFTER_HOLD;
     const struct instant now = replica_cluster_time(sources->replica);
 
-    if (input->spares_running && is_running(t, now)) {
+    if (ending.is_release && !ending.is_forced && is_running(t, now)) {
         call->note = "the lease still runs, so its client may use the address; if the client is "
                      "gone, add --force to free the address at once";
         json_decref(call->json);
@@ -33,57 +35,61 @@ static enum revocation revocation_of(
         return REVOCATION_AFTER_HOLD;
     }
     if (!hold_is_unleased(t, now)) {
-        return t->state == LEASE_DECLINED ? REVOCATION_END_QUARANTINE : input->how;
+        return t->state == LEASE_DECLINED ? REVOCATION_END_QUARANTINE : how;
     }
     call->note = replica_misses_voucher(sources->replica, t)
                      ? "this address has no lease, but stays held, because an unreachable node may "
                        "give it out; if that node is switched off, run `leasehold node off`"
                      : "this address has no lease; unless it is reserved, it is free as soon as no "
                        "node can have given it out without quorum, which usually takes a second";
-    return store_has(sources->store, FEATURE_UNLEASED_CLOSED) ? input->how : REVOCATION_AFTER_HOLD;
+    return store_has(sources->store, FEATURE_UNLEASED_CLOSED) ? how : REVOCATION_AFTER_HOLD;
 }
 
 /* The command names the client that this node sees as the holder now. A quarantine, a spare
  * address and a vacant hold have none, and can only be released. */
-static bool prepare(struct call *call, const struct admin_sources *sources)
+const char *one_lease_end(
+    struct call *call,
+    const struct admin_sources *sources,
+    const struct lease_address *address,
+    struct lease_ending ending,
+    struct command *ret_command)
 {
-    const struct end_input *input = call->input;
-    bool is_release = input->how == REVOCATION_RELEASE;
     struct one_lease one;
 
-    if (!one_lease_find_row(sources->store, &input->address, &one) ||
+    if (!one_lease_find_row(sources->store, address, &one) ||
         ((one.lease.state == LEASE_DECLINED || lease_period_is_spare(&one.lease.period)) &&
-         !is_release) ||
+         !ending.is_release) ||
         !lease_is_held(&one.lease, replica_cluster_time(sources->replica))) {
-        call->result.outcome = OUTCOME_UNKNOWN;
-        (void)snprintf(call->detail, sizeof call->detail, "no client holds this address");
-        return false;
+        return "no client holds this address";
     }
     if (!hold_is_revocable(&one.lease.period, store_level(sources->store))) {
-        call->result.outcome = OUTCOME_UNKNOWN;
-        (void)snprintf(
-            call->detail,
-            sizeof call->detail,
-            "no client holds this address; its hold can be released after leasehold upgrade "
-            "finish");
-        return false;
+        return "no client holds this address; its hold can be released after leasehold upgrade "
+               "finish";
     }
 
     struct bytes key = arena_copy(&call->arena, one.lease.client_key);
-    enum revocation how = revocation_of(call, sources, &one.lease.period);
+    enum revocation how = revocation_of(call, sources, ending, &one.lease.period);
 
-    if (lease_address_is_v6(&input->address)) {
-        call->command = (struct command){
+    if (lease_address_is_v6(address)) {
+        *ret_command = (struct command){
             .kind = COMMAND_REVOKE_LEASE6,
-            .revoke_lease6 = { .prefix = input->address.v6, .duid = key, .how = how },
+            .revoke_lease6 = { .prefix = address->v6, .duid = key, .how = how },
         };
     } else {
-        call->command = (struct command){
+        *ret_command = (struct command){
             .kind = COMMAND_REVOKE_LEASE,
-            .revoke_lease = { .address = input->address.v4, .client_key = key, .how = how },
+            .revoke_lease = { .address = address->v4, .client_key = key, .how = how },
         };
     }
-    return true;
+    return NULL;
+}
+
+static bool prepare(struct call *call, const struct admin_sources *sources)
+{
+    const struct end_input *input = call->input;
+    const char *why = one_lease_end(call, sources, &input->address, input->ending, &call->command);
+
+    return why == NULL || change_refuse(call, OUTCOME_UNKNOWN, "%s", why);
 }
 
 static const struct call_task end_task = { prepare, NULL };
@@ -102,35 +108,33 @@ static struct call *end_call(struct end_input wanted)
     return call;
 }
 
-struct call *one_lease_end_call(const struct lease_address *address, enum revocation how)
+struct call *one_lease_end_call(const struct lease_address *address, struct lease_ending ending)
 {
-    return end_call((struct end_input){ .address = *address, .how = how });
+    return end_call((struct end_input){ *address, ending });
+}
+
+struct lease_ending one_lease_ending(const struct http_request *request, bool is_release)
+{
+    return (struct lease_ending){ is_release,
+                                  json_is_true(json_object_get(request->object, "force")) };
 }
 
 static void end_lease(
-    const struct http_request *request, struct http_answer *answer, struct end_input input)
+    const struct http_request *request, struct http_answer *answer, bool is_release)
 {
+    struct end_input input = { .ending = one_lease_ending(request, is_release) };
+
     if (one_lease_read(request, answer, &input.address)) {
         handler_answer_change(request, answer, end_call(input));
     }
 }
 
-static bool is_forced(const struct http_request *request)
-{
-    return json_is_true(json_object_get(request->object, "force"));
-}
-
 void api_release_lease(const struct http_request *request, struct http_answer *answer)
 {
-    const struct end_input input = { .how = REVOCATION_RELEASE,
-                                     .spares_running = !is_forced(request) };
-
-    end_lease(request, answer, input);
+    end_lease(request, answer, true);
 }
 
 void api_revoke_lease(const struct http_request *request, struct http_answer *answer)
 {
-    const enum revocation how = is_forced(request) ? REVOCATION_AT_ONCE : REVOCATION_AFTER_HOLD;
-
-    end_lease(request, answer, (struct end_input){ .how = how });
+    end_lease(request, answer, false);
 }

@@ -7,7 +7,6 @@
 #include "server/manage/admin/leases/dns_names.h"
 #include "server/manage/admin/leases/noted_clients.h"
 #include "server/manage/admin/leases/oui.h"
-#include "server/manage/admin/leases/search.h"
 
 bool lease_list_read_filter(
     const struct http_request *request, struct http_answer *answer, struct lease_filter *f)
@@ -175,6 +174,13 @@ static int read_beside(
     return r;
 }
 
+static void beside_deinit(struct lease_beside *beside)
+{
+    lease_names_deinit(&beside->names);
+    (void)block_table_free(beside->noted);
+    (void)block_table_free(beside->tagged);
+}
+
 void lease_list_answer(
     const struct http_request *request, struct http_answer *answer, const struct lease_list *l)
 {
@@ -188,9 +194,32 @@ void lease_list_answer(
     } else if (text != NULL) {
         http_answer_text(answer, text);
     }
-    lease_names_deinit(&beside.names);
-    (void)block_table_free(beside.noted);
-    (void)block_table_free(beside.tagged);
+    beside_deinit(&beside);
+}
+
+bool lease_list_visit(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct lease_filter *f,
+    lease_visitor *visitor,
+    void *data)
+{
+    struct lease_beside beside = { .noted = NULL };
+    char error[QUERY_ERROR_MAX] = "";
+    int r = read_beside(request, f, &beside, error);
+
+    oui_refresh(); /* a search term may be a vendor */
+    if (r == 0 && lease_cache_enter(request->leases) != 0) {
+        r = ROWS_BUSY;
+    }
+    if (r == 0) {
+        lease_search_visit(request->leases, f, &beside, visitor, data);
+        lease_cache_leave(request->leases);
+    } else {
+        handler_query_error(answer, r, error);
+    }
+    beside_deinit(&beside);
+    return r == 0;
 }
 
 void api_list_leases(const struct http_request *request, struct http_answer *answer)

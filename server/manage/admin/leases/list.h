@@ -2,7 +2,7 @@
 #define SERVER_ADMIN_LEASES_LIST_H
 
 #include "server/manage/admin/common/handler.h"
-#include "server/manage/admin/leases/lease_filter.h"
+#include "server/manage/admin/leases/search.h"
 
 /* GET /v1/leases: a filtered and sorted page of leases from the lease cache. On HTTP threads. */
 
@@ -21,5 +21,13 @@ bool lease_list_read_filter(
 /* Fills in @answer with the page of leases that @l selects, or with an error. */
 void lease_list_answer(
     const struct http_request *request, struct http_answer *answer, const struct lease_list *l);
+
+/* Visits all leases that @f selects. Returns false with @answer filled in. */
+bool lease_list_visit(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct lease_filter *f,
+    lease_visitor *visitor,
+    void *data);
 
 #endif

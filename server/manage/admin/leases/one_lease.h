@@ -26,7 +26,24 @@ bool one_lease_find(
 bool one_lease_find_row(
     const struct store *s, const struct lease_address *address, struct one_lease *ret);
 
+/* How an operator ends a lease. Unless it is forced, one that still runs is only revoked. */
+struct lease_ending {
+    bool is_release, is_forced;
+};
+
+/* Reads `force` of the request's body. */
+struct lease_ending one_lease_ending(const struct http_request *request, bool is_release);
+
+/* Makes the command that ends the lease of @address, and may give @call a note. Returns NULL, or
+ * why there is none. Loop thread only. */
+const char *one_lease_end(
+    struct call *call,
+    const struct admin_sources *sources,
+    const struct lease_address *address,
+    struct lease_ending ending,
+    struct command *ret_command);
+
 /* Creates the call that ends the lease of @address. Returns NULL when out of memory. */
-struct call *one_lease_end_call(const struct lease_address *address, enum revocation how);
+struct call *one_lease_end_call(const struct lease_address *address, struct lease_ending ending);
 
 #endif

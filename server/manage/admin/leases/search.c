@@ -14,6 +14,9 @@ struct search {
     struct search_term term;
     struct instant now;
 
+    lease_visitor *visit; /* instead of a page; or NULL */
+    void *data;
+
     unsigned limit;
     struct found_lease *found; /* sorted and halved when it has 2 * (limit + 1) elements */
     size_t capacity;
@@ -183,6 +186,15 @@ static void keep(struct search *s, const struct candidate *c)
     }
 }
 
+static void visit(struct search *s, const struct candidate *c)
+{
+    const struct found_lease found = {
+        .rank.address = address_of(c), .lease = *c->lease, .v6 = c->v6, .subnet = c->subnet
+    };
+
+    s->visit(s->data, &found, s->now);
+}
+
 /* Scans the leases of @family, and returns the number of matches. */
 static uint32_t scan_family(
     struct search *s, const struct lease_cache *cache, enum lease_family family)
@@ -197,10 +209,39 @@ static uint32_t scan_family(
         c.subnet = c.v6 == NULL ? lease_cache_subnet(cache, &l) : lease_cache_subnet6(cache, c.v6);
         if (is_wanted(s, &c)) {
             n++;
-            keep(s, &c);
+            (s->visit == NULL ? keep : visit)(s, &c);
         }
     }
     return n;
+}
+
+/* Returns the number of matches. */
+static uint32_t scan(struct search *s, const struct lease_cache *cache)
+{
+    const struct lease_beside *beside = s->beside;
+    uint32_t n = 0;
+
+    s->noted = beside->noted != NULL && block_table_count(beside->noted) > 0 ? beside->noted : NULL;
+    s->now = lease_cache_time(cache);
+    search_term_init(s->filter->search, &s->term);
+    s->term.lease_names = s->term.may_be_dns_name && beside->names.n > 0 ? &beside->names : NULL;
+    for (enum lease_family family = LEASE_IPV4; family <= LEASE_IPV6; family++) {
+        n += (lease_filter_families(s->filter) & family) == 0 ? 0 : scan_family(s, cache, family);
+    }
+    search_term_deinit(&s->term);
+    return n;
+}
+
+void lease_search_visit(
+    const struct lease_cache *cache,
+    const struct lease_filter *f,
+    const struct lease_beside *beside,
+    lease_visitor *visitor,
+    void *data)
+{
+    struct search s = { .filter = f, .beside = beside, .visit = visitor, .data = data };
+
+    (void)scan(&s, cache);
 }
 
 int lease_search(
@@ -209,24 +250,15 @@ int lease_search(
     const struct lease_beside *beside,
     struct lease_page *ret_page)
 {
-    const struct block_table *noted = beside->noted;
     struct search s = { .filter = f,
                         .beside = beside,
-                        .noted = noted != NULL && block_table_count(noted) > 0 ? noted : NULL,
-                        .now = lease_cache_time(cache),
                         .limit = f->limit == 0 ? LEASE_FILTER_LIMIT_DEFAULT : f->limit };
 
     *ret_page = (struct lease_page){ .n = 0 };
     if (!ARRAY_RESERVE(s.found, s.capacity, 1)) { /* qsort() takes no NULL */
         return ERR_NOMEM;
     }
-    search_term_init(f->search, &s.term);
-    s.term.lease_names = s.term.may_be_dns_name && beside->names.n > 0 ? &beside->names : NULL;
-    for (enum lease_family family = LEASE_IPV4; family <= LEASE_IPV6; family++) {
-        ret_page->n_all +=
-            (lease_filter_families(f) & family) == 0 ? 0 : scan_family(&s, cache, family);
-    }
-    search_term_deinit(&s.term);
+    ret_page->n_all = scan(&s, cache);
     if (s.has_failed) {
         free(s.found);
         return ERR_NOMEM;

@@ -36,6 +36,17 @@ struct lease_beside {
 bool lease_meets(
     const struct where_condition *c, struct lease_cell cell, const struct lease_v6 *v6);
 
+/* Gets a lease of the cache, whose rank has only the address. @now is the cache's time. */
+typedef void lease_visitor(void *data, const struct found_lease *found, struct instant now);
+
+/* Visits all leases of @cache that match, in no order. */
+void lease_search_visit(
+    const struct lease_cache *cache,
+    const struct lease_filter *f,
+    const struct lease_beside *beside,
+    lease_visitor *visitor,
+    void *data);
+
 /* Searches @cache, which the caller has entered. Returns 0 or ERR_NOMEM. */
 int lease_search(
     const struct lease_cache *cache,

@@ -221,6 +221,9 @@ __attribute__((flatten)) static void consider(
         return;
     }
     c->total++;
+    if (s->is_chosen != NULL) {
+        s->is_chosen[group] = true;
+    }
     if (is_single) {
         scan_lease_summary(s, &m, &l, &f);
     } else {

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "server/manage/admin/common/handler.h"
-#include "server/manage/admin/leases/where.h"
+#include "server/manage/admin/leases/search.h"
 
 /*
  * /v1/machines: one entry per device, merged from leases, reservations, the deny list and refused
@@ -40,6 +40,14 @@ enum machine_order {
     MACHINES_BY_FIT, /* exact matches of name or address first, then prefix matches */
 };
 
+/* Gets what the machines of a selection have. Each function may be NULL. */
+struct machine_visitor {
+    lease_visitor *lease; /* only those in the selected network */
+    void (*reservation)(void *data, uint64_t id);
+    void (*block)(void *data, struct block_subject subject); /* not those of a prefix */
+    void *data;
+};
+
 struct machine_query {
     const char *search; /* term shorter than LEASE_FILTER_SEARCH_MAX; NULL: all */
     const char *id;     /* instead: an address, MAC address, client ID or DUID */
@@ -52,6 +60,7 @@ struct machine_query {
      * reading of a long history takes seconds. */
     bool skips_history;
     uint64_t offset, limit;
+    const struct machine_visitor *visitor; /* for the results on all pages; may be NULL */
     json_t *past;     /* receives the IDs of the results' latest history rows; may be NULL */
     json_t *networks; /* receives the first subnets that match the search; may be NULL */
 };
@@ -60,6 +69,14 @@ struct machine_query {
  * or when out of memory. */
 json_t *machines_find(
     const struct http_request *request, struct http_answer *answer, const struct machine_query *q);
+
+/* Visits the machines that GET /v1/machines lists for the query arguments of @request, and tells
+ * whether these have a condition. Returns false with @answer filled in. */
+bool machines_visit(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct machine_visitor *visitor,
+    bool *ret_is_narrowed);
 
 /* Returns the machine named in the URL path, or NULL like machines_find(). @past is as in struct
  * machine_query. */

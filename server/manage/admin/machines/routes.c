@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/pasted.h"
 #include "server/config/values.h"
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/leases/dns_names.h"
@@ -153,6 +154,28 @@ void api_list_machines(const struct http_request *request, struct http_answer *a
         read_families(request, answer, &q) && read_order(request, answer, &q)) {
         answer_found(answer, machines_find(request, answer, &q));
     }
+}
+
+bool machines_visit(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct machine_visitor *visitor,
+    bool *ret_is_narrowed)
+{
+    struct machine_query q = { .limit = 1, .visitor = visitor };
+
+    if (!read_page(request, answer, &q) || !read_flags(request, answer, &q) ||
+        !read_families(request, answer, &q)) {
+        return false;
+    }
+
+    json_t *found = machines_find(request, answer, &q);
+    const bool is_found = found != NULL;
+
+    *ret_is_narrowed = q.where.n > 0 || q.is != 0 ||
+                       (q.search != NULL && pasted_trim(bytes_of_text(q.search)).n > 0);
+    json_decref(found);
+    return is_found;
 }
 
 void api_list_waiting(const struct http_request *request, struct http_answer *answer)

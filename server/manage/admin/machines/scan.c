@@ -505,6 +505,7 @@ static int scan_all(
         return r;
     }
     *ret_found = scan_choose(s);
+    scan_visit(s);
     r = *ret_found == NULL || s->arena.is_exhausted ? ERR_NOMEM : scan_fill_in(s, database, error);
     return s->arena.is_exhausted ? ERR_NOMEM : r;
 }

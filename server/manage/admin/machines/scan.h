@@ -82,6 +82,7 @@ struct scan {
     const struct where_condition *network; /* of the query, or NULL */
     uint8_t
         *unmet; /* by group: a bit for each other condition that it fails; NULL: there is none */
+    bool *is_chosen;  /* by group, if the query has a visitor */
     uint8_t *on_page; /* a bit for each group: faster to scan than `group_refs` */
 };
 
@@ -159,7 +160,9 @@ struct machine *scan_find_holder(struct scan *s);
 struct machine *scan_find_holder6(struct scan *s, struct machine *owner);
 struct machine *scan_find_by_identifier(struct scan *s, const char *hex);
 
-/* select.c: sets s->unmet. Returns 0, ERR_* or a query_outcome. */
+/* select.c: scan_select() sets s->unmet, and returns 0, ERR_* or a query_outcome. scan_visit()
+ * calls the query's visitor, if it has one, for the machines that scan_choose() has counted. */
+void scan_visit(const struct scan *s);
 int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX]);
 
 /* choose.c: returns the result of machines_find(), still without the machines' details, or NULL

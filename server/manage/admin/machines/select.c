@@ -106,6 +106,9 @@ int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX
     const struct where *w = &s->query->where;
     const uint32_t n = s->client_index->groups.n;
 
+    if (s->query->visitor != NULL) {
+        s->is_chosen = arena_array(&s->arena, (size_t)n + 1, sizeof *s->is_chosen);
+    }
     if (w->n == (s->network != NULL)) {
         return 0;
     }
@@ -134,4 +137,53 @@ int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX
         t.bit = (uint8_t)(t.bit << 1);
     }
     return 0;
+}
+
+/* --- what the chosen machines have --- */
+
+static void visit_lease(const struct scan *s, uint32_t slot)
+{
+    struct found_lease f = { .v6 = lease_cache_v6(s->cache, slot) };
+
+    if (!lease_cache_at(s->cache, slot, &f.lease) || (f.v6 != NULL && f.v6->is_registration)) {
+        return;
+    }
+    if (f.v6 == NULL) {
+        f.rank.address.v4 = f.lease.address;
+        f.subnet = lease_cache_subnet(s->cache, &f.lease);
+    } else {
+        f.rank.address.v6 = f.v6->prefix;
+        f.subnet = lease_cache_subnet6(s->cache, f.v6);
+    }
+    if (s->network == NULL ||
+        where_meets_cell(
+            s->network, lease_cell_of(LEASE_COLUMN_NETWORK, &f.lease, f.v6, f.subnet))) {
+        s->query->visitor->lease(s->query->visitor->data, &f, lease_cache_time(s->cache));
+    }
+}
+
+void scan_visit(const struct scan *s)
+{
+    const struct machine_visitor *v = s->query->visitor;
+
+    if (s->is_chosen == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; v->lease != NULL && i < s->client_index->n_rows; i++) {
+        const uint32_t mac = s->client_index->rows[i].mac;
+
+        if (mac != 0 && s->is_chosen[scan_group(s, mac - 1)]) {
+            visit_lease(s, i);
+        }
+    }
+    for (const struct annotation *a = s->annotations; a != NULL; a = a->next) {
+        if (!s->is_chosen[scan_group(s, a->identifier)]) {
+            continue;
+        }
+        if (a->kind == ANNOTATION_RESERVATION && v->reservation != NULL) {
+            v->reservation(v->data, a->id);
+        } else if (a->kind == ANNOTATION_BLOCK && v->block != NULL) {
+            v->block(v->data, a->block->subject);
+        }
+    }
 }

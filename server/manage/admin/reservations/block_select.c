@@ -1,5 +1,6 @@
+#include "server/manage/admin/reservations/block_select.h"
+
 #include "server/manage/admin/common/handler.h"
-#include "server/manage/admin/leases/where.h"
 
 /* The blocks of a selection. */
 
@@ -11,6 +12,13 @@ static const char *const tests[WHERE_KEY_COUNT] = {
     [WHERE_DUID] = "kind = 'duid' AND meets(#, value)",
 };
 
+void blocks_write_query(const char *columns, const struct where *where, struct strbuf *sql)
+{
+    strbuf_printf(sql, "SELECT %s FROM blocks WHERE 1", columns);
+    where_write_sql(where, tests, sql);
+    strbuf_printf(sql, " ORDER BY kind, value");
+}
+
 void api_list_blocks(const struct http_request *request, struct http_answer *answer)
 {
     struct where where = { .n = 0 };
@@ -18,9 +26,7 @@ void api_list_blocks(const struct http_request *request, struct http_answer *ans
     struct strbuf text = strbuf_of(sql, sizeof sql);
 
     if (where_read(request, answer, WHERE_BLOCKS, &where)) {
-        strbuf_printf(&text, "SELECT * FROM blocks WHERE 1");
-        where_write_sql(&where, tests, &text);
-        strbuf_printf(&text, " ORDER BY kind, value");
+        blocks_write_query("*", &where, &text);
         handler_answer_tested(request, answer, sql, where_test(&where), "blocks");
     }
 }

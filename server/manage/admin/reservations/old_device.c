@@ -39,7 +39,8 @@ static bool release(
     if (!inquiry.is_of_old_device) {
         return true;
     }
-    call = one_lease_end_call(&inquiry.address, REVOCATION_RELEASE);
+    call = one_lease_end_call(
+        &inquiry.address, (struct lease_ending){ .is_release = true, .is_forced = true });
     call = handler_call(request, call, CALL_WAIT_MS, answer);
 
     /* UNKNOWN: the lease has ended meanwhile. */

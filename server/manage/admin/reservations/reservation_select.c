@@ -15,6 +15,13 @@ static const char *const tests[WHERE_KEY_COUNT] = {
     [WHERE_ADDRESS] = "meets(#, address, reserved6)",
 };
 
+void reservations_write_query(const char *columns, const struct where *where, struct strbuf *sql)
+{
+    strbuf_printf(sql, "SELECT %s FROM reservations WHERE 1", columns);
+    where_write_sql(where, tests, sql);
+    strbuf_printf(sql, " GROUP BY id ORDER BY id"); /* each MAC address has a row */
+}
+
 /* --- the ids --- */
 
 struct reading {
@@ -52,9 +59,7 @@ int reservations_select_in(
     char sql[WHERE_SQL_MAX];
     struct strbuf text = strbuf_of(sql, sizeof sql);
 
-    strbuf_printf(&text, "SELECT id, version, origin FROM reservations WHERE 1");
-    where_write_sql(where, tests, &text);
-    strbuf_printf(&text, " GROUP BY id ORDER BY id"); /* each MAC address has a row */
+    reservations_write_query("id, version, origin", where, &text);
 
     const int r = query_run(database, sql, &limits, &sink, error);
 

@@ -6,6 +6,9 @@
 
 /* Finds the reservations of a selection, in the view `reservations`. For HTTP threads. */
 
+/* Writes the query for these @columns, with one row for each reservation. It needs where_test(). */
+void reservations_write_query(const char *columns, const struct where *where, struct strbuf *sql);
+
 struct selected_reservation {
     uint64_t id, version;
     bool is_in_settings;

@@ -40,4 +40,9 @@ bool ctl_path_value(const struct ctl_line *line, char value[CTL_VALUE_MAX]);
  * arguments that the route takes as the body. Returns the exit code. */
 int ctl_request(const struct ctl_line *line);
 
+/* Runs @change_one if the command line @names_one row, and else changes all that --where selects.
+ * Returns the exit code. */
+int ctl_change_one_or_many(
+    const struct ctl_line *line, bool names_one, int (*change_one)(const struct ctl_line *line));
+
 #endif

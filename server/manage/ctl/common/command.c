@@ -83,6 +83,22 @@ bool ctl_is_interactive(const struct ctl_line *line)
     return isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1 && !ctl_wants_json(line);
 }
 
+bool ctl_confirm(FILE *answers, const char *question, bool by_default)
+{
+    FILE *screen = isatty(STDOUT_FILENO) == 1 ? stdout : stderr;
+    char *reply = NULL;
+    size_t size = 0;
+    bool agrees = false;
+
+    (void)fprintf(screen, "%s %s ", question, by_default ? "[Y/n]" : "[y/N]");
+    (void)fflush(screen);
+    if (getline(&reply, &size, answers) > 0) {
+        agrees = reply[0] == 'y' || reply[0] == 'Y' || (by_default && reply[0] == '\n');
+    }
+    free(reply);
+    return agrees;
+}
+
 bool ctl_prompt(const char *question, const char *suggested, char ret_answer[CTL_ANSWER_MAX])
 {
     bool has_one = suggested[0] != '\0';

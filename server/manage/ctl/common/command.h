@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include "server/manage/admin/http/api.h"
 
@@ -186,6 +187,11 @@ struct ctl_command {
     const struct ctl_request *request; /* its API route, or NULL */
     const char *done;                  /* success message; {name} is a member of the response */
     int (*run)(const struct ctl_line *line); /* NULL: ctl_request() */
+
+    struct { /* what it does with --where, if that selects rows to change */
+        const struct ctl_request *request;
+        const char *done, *noun, *nouns;
+    } many;
 };
 
 /* Returns true if command @c accepts @option. */
@@ -200,6 +206,10 @@ bool ctl_wants_json(const struct ctl_line *line);
 
 /* Returns true if the command may prompt: stdin and stdout are terminals, and --json is off. */
 bool ctl_is_interactive(const struct ctl_line *line);
+
+/* Asks a yes/no question on standard output, if that is a terminal, or else on standard error.
+ * Reads the reply from @answers. EOF means no. */
+bool ctl_confirm(FILE *answers, const char *question, bool by_default);
 
 enum { CTL_ANSWER_MAX = 512 };
 
@@ -220,6 +230,8 @@ int ctl_sign_in_set(const struct ctl_line *line);
 int ctl_sign_in_show(const struct ctl_line *line);
 int ctl_platform_check(const struct ctl_line *line);
 int ctl_probe(const struct ctl_line *line);
+int ctl_act(const struct ctl_line *line);
+int ctl_block_remove(const struct ctl_line *line);
 int ctl_client_list(const struct ctl_line *line);
 int ctl_lease_list(const struct ctl_line *line);
 int ctl_lease_show(const struct ctl_line *line);

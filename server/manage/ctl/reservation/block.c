@@ -35,19 +35,19 @@ int ctl_block_list(const struct ctl_line *line)
     return ctl_list(line, &kind);
 }
 
+static const struct {
+    enum ctl_option option;
+    const char *kind;
+} kinds[] = {
+    { CTL_OPTION_CLIENT_ID,  "client-id"  },
+    { CTL_OPTION_HW_ADDRESS, "hw-address" },
+    { CTL_OPTION_HW_PREFIX,  "hw-prefix"  },
+    { CTL_OPTION_DUID,       "duid"       },
+    { CTL_OPTION_ADDRESS,    "address"    },
+};
+
 int ctl_block_change(const struct ctl_line *line)
 {
-    static const struct {
-        enum ctl_option option;
-        const char *kind;
-    } kinds[] = {
-        { CTL_OPTION_CLIENT_ID,  "client-id"  },
-        { CTL_OPTION_HW_ADDRESS, "hw-address" },
-        { CTL_OPTION_HW_PREFIX,  "hw-prefix"  },
-        { CTL_OPTION_DUID,       "duid"       },
-        { CTL_OPTION_ADDRESS,    "address"    },
-    };
-
     struct block_value value;
     char text[IDENTIFIER_TEXT_MAX];
     unsigned given = 0;
@@ -74,4 +74,14 @@ int ctl_block_change(const struct ctl_line *line)
         (void)bytes_format_hex(identifier_bytes(&value.id), '\0', text, sizeof text);
     }
     return ctl_change_at(line, (const char *const[]){ kinds[given].kind, text });
+}
+
+int ctl_block_remove(const struct ctl_line *line)
+{
+    bool names_one = line->n_where == 0; /* ctl_block_change() says what is missing */
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
+        names_one = names_one || line->values[kinds[i].option] != NULL;
+    }
+    return ctl_change_one_or_many(line, names_one, ctl_block_change);
 }

@@ -24,10 +24,6 @@ struct settings_put {
 /* Applies settings to the cluster, or with --dry-run prints their effect. Returns the exit code. */
 int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put);
 
-/* Asks a yes/no question on standard output, if that is a terminal, or else on standard error.
- * Reads the reply from @answers. EOF means no. */
-bool ctl_confirm(FILE *answers, const char *question, bool by_default);
-
 /* Prints a dry run of @file: the effect on clients, and the changes undone. Returns true if that
  * needs confirmation. */
 bool ctl_print_review(const json_t *forecast, const char *file);

@@ -124,22 +124,6 @@ static FILE *open_answers(const struct ctl_line *line, bool is_piped)
     return isatty(STDOUT_FILENO) == 1 && !ctl_wants_json(line) ? fopen("/dev/tty", "re") : NULL;
 }
 
-bool ctl_confirm(FILE *answers, const char *question, bool by_default)
-{
-    FILE *screen = isatty(STDOUT_FILENO) == 1 ? stdout : stderr;
-    char *reply = NULL;
-    size_t size = 0;
-    bool agrees = false;
-
-    (void)fprintf(screen, "%s %s ", question, by_default ? "[Y/n]" : "[y/N]");
-    (void)fflush(screen);
-    if (getline(&reply, &size, answers) > 0) {
-        agrees = reply[0] == 'y' || reply[0] == 'Y' || (by_default && reply[0] == '\n');
-    }
-    free(reply);
-    return agrees;
-}
-
 static const char *format_etag(uint64_t version, char out[ETAG_MAX])
 {
     (void)snprintf(out, ETAG_MAX, "\"%llu\"", (unsigned long long)version);

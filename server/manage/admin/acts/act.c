@@ -1,0 +1,258 @@
+#include "server/manage/admin/acts/act.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "base/hash.h"
+#include "server/manage/admin/common/undo.h"
+#include "server/services/json/member.h"
+
+enum { SAMPLE_ROWS = 20 };
+
+static const char *copy_text(struct arena *arena, const char *text)
+{
+    return text == NULL || text[0] == '\0'
+               ? NULL
+               : (const char *)arena_copy(arena, bytes_of(text, strlen(text) + 1)).at;
+}
+
+void act_add(struct act *act, struct act_row row)
+{
+    struct act_texts *t = &row.shown;
+
+    if (act->n >= act->max) {
+        act->n++;
+        return;
+    }
+    if (!ARRAY_RESERVE(act->rows, act->capacity, act->n + 1)) {
+        act->arena.is_exhausted = true;
+        return;
+    }
+    row.key = arena_copy(&act->arena, row.key);
+    t->address = copy_text(&act->arena, t->address);
+    t->client = copy_text(&act->arena, t->client);
+    t->name = copy_text(&act->arena, t->name);
+    t->network = copy_text(&act->arena, t->network);
+    act->rows[act->n++] = row;
+}
+
+/* --- what it hits --- */
+
+static int compare_rows(const void *a, const void *b)
+{
+    const struct act_row *one = a, *other = b;
+    int order = other->is_in_settings - one->is_in_settings;
+
+    order = order != 0 ? order : lease_address_compare(&one->address, &other->address);
+    order = order != 0 ? order : (one->id > other->id) - (one->id < other->id);
+    return order != 0 ? order : bytes_compare(one->key, other->key);
+}
+
+/* Returns a number that stands for the rows, and that JavaScript can hold. It is never 0. */
+static uint64_t etag_of(const struct act *act)
+{
+    uint64_t sum = 0;
+
+    for (const struct act_row *r = act->rows; r < act->rows + act->n; r++) {
+        const struct bytes address =
+            bytes_of_text(r->shown.address == NULL ? "" : r->shown.address);
+
+        sum += hash64(address, hash64(r->key, r->id ^ r->version << 32));
+    }
+    return sum >> 12 | 1;
+}
+
+static json_t *text_json(const char *text)
+{
+    return text == NULL ? json_null() : rows_text(text);
+}
+
+static json_t *sample_of(const struct act *act)
+{
+    json_t *sample = json_array();
+
+    for (size_t i = 0; i < act->n && i < SAMPLE_ROWS; i++) {
+        const struct act_texts *t = &act->rows[i].shown;
+
+        (void)json_array_append_new(
+            sample,
+            json_pack(
+                "{s:o, s:o, s:o, s:o}",
+                "address",
+                text_json(t->address),
+                "client",
+                text_json(t->client),
+                "name",
+                text_json(t->name),
+                "network",
+                text_json(t->network)));
+    }
+    return sample;
+}
+
+/* --- the changes --- */
+
+static unsigned size_of_batch(const struct act *act, size_t first)
+{
+    const bool is_in_settings = act->rows[first].is_in_settings;
+    unsigned n = 1;
+
+    while (first + n < act->n && act->rows[first + n].is_in_settings == is_in_settings &&
+           (is_in_settings || n < ACT_BATCH)) {
+        n++;
+    }
+    return n;
+}
+
+/* Adds the response @part of a batch, which has changed @n rows, to @result. */
+static void add_part(json_t *result, json_t *part, unsigned n)
+{
+    static const char *const members[] = {
+        "index", "applied_at", "lagging", "revoked", "settings_version", "settings_file", "note",
+    };
+
+    for (unsigned i = 0; n > 0 && i < ARRAY_LENGTH(members); i++) {
+        json_t *value = json_object_get(part, members[i]);
+
+        if (value != NULL) {
+            (void)json_object_set(result, members[i], value);
+        }
+    }
+    undo_add(result, part);
+    (void)json_object_set_new(
+        result, "changed", json_integer(member_number(result, "changed") + n));
+}
+
+/* Runs all batches; as a trial if @result is NULL. Returns false with the answer filled in. */
+static bool run_all(const struct act *act, json_t *result)
+{
+    for (size_t first = 0; first < act->n;) {
+        struct act_batch batch = { .rows = act->rows + first, .is_trial = result == NULL };
+
+        batch.n_changed = batch.n = size_of_batch(act, first);
+        first += batch.n;
+        batch.is_prompt = first < act->n;
+
+        json_t *part = act->run(act, &batch);
+
+        if (part == NULL) {
+            return false;
+        }
+        if (result != NULL) {
+            add_part(result, part, batch.n_changed);
+        }
+        json_decref(part);
+    }
+    return true;
+}
+
+/* Adds to the error in the answer how far the act has come, and how to take that back. */
+static void explain_stop(const struct act *act, json_t *result)
+{
+    struct http_answer *answer = act->answer;
+    json_t *problem = answer->body == NULL ? NULL : json_loads(answer->body, 0, NULL);
+    json_t *detail = json_sprintf(
+        "%lld of %zu are done, and the same request does the rest; %s",
+        member_number(result, "changed"),
+        act->n,
+        problem == NULL ? "out of memory" : member_text(problem, "detail"));
+
+    if (detail != NULL) {
+        undo_add(result, problem);
+        free(answer->body);
+        answer->body = NULL;
+        (void)json_object_del(problem, "detail");
+        (void)json_object_set(problem, "changed", json_object_get(result, "changed"));
+        (void)json_object_set(problem, "undo", json_object_get(result, "undo"));
+        http_problem(
+            answer,
+            problem == NULL ? MHD_HTTP_INTERNAL_SERVER_ERROR : answer->status,
+            json_string_value(detail),
+            json_incref(problem));
+    }
+    json_decref(detail);
+    json_decref(problem);
+}
+
+/* Returns false, with the answer filled in, unless the caller can have meant these rows. */
+static bool is_meant(const struct act *act, bool is_dry_run, uint64_t etag)
+{
+    uint64_t seen = 0;
+
+    if (!handler_read_if_match(act->request, act->answer, &seen)) {
+        return false;
+    }
+    if (seen == UINT64_MAX && !is_dry_run && !act->is_narrowed) {
+        http_problem(
+            act->answer,
+            MHD_HTTP_BAD_REQUEST,
+            "nothing is changed: without a condition this hits all rows, and so needs the etag of "
+            "a dry run in If-Match",
+            NULL);
+        return false;
+    }
+    if (seen != UINT64_MAX && seen != etag) {
+        http_problem(
+            act->answer,
+            MHD_HTTP_PRECONDITION_FAILED,
+            "nothing is changed: the selection has other rows now than it has shown; look at it "
+            "again",
+            NULL);
+        return false;
+    }
+    return true;
+}
+
+static void answer_sorted(const struct act *act)
+{
+    const uint64_t etag = etag_of(act);
+    bool is_dry_run = false;
+
+    if (!handler_read_flag(act->request, act->answer, "dry-run", &is_dry_run) ||
+        !is_meant(act, is_dry_run, etag) || !run_all(act, NULL)) {
+        return;
+    }
+
+    json_t *result = json_pack(
+        "{s:b, s:I, s:i, s:I, s:o, s:s*}",
+        "dry_run",
+        is_dry_run,
+        "selected",
+        (json_int_t)act->n,
+        "changed",
+        0,
+        "etag",
+        (json_int_t)etag,
+        "sample",
+        sample_of(act),
+        "note",
+        act->note);
+
+    if (result != NULL && (is_dry_run || run_all(act, result))) {
+        http_answer_json(act->answer, MHD_HTTP_OK, json_incref(result));
+    } else if (member_number(result, "changed") > 0) {
+        explain_stop(act, result);
+    }
+    json_decref(result);
+}
+
+void act_answer(struct act *act, bool is_selected)
+{
+    if (is_selected && act->n > act->max) {
+        http_problemf(
+            act->answer,
+            MHD_HTTP_BAD_REQUEST,
+            "nothing is changed: the selection has %zu rows, and one request takes %zu; add a "
+            "condition",
+            act->n,
+            act->max);
+    } else if (is_selected && !act->arena.is_exhausted) {
+        if (act->n > 0) { /* qsort() takes no NULL */
+            qsort(act->rows, act->n, sizeof *act->rows, compare_rows);
+        }
+        answer_sorted(act);
+    }
+    free(act->rows);
+    arena_deinit(&act->arena);
+}

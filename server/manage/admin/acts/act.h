@@ -1,0 +1,60 @@
+#ifndef SERVER_ADMIN_ACTS_ACT_H
+#define SERVER_ADMIN_ACTS_ACT_H
+
+#include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/leases/address.h"
+
+/*
+ * An act changes all rows of a selection by one request. For HTTP threads.
+ *
+ * Its handler collects the rows, and act_answer() does the rest: the dry run, If-Match, and the
+ * changes. These are made in small batches, so that no client waits for the event loop. All batches
+ * are tried before the first is made, so only a failure or a rival change stops an act halfway.
+ */
+enum {
+    ACT_LEASES_MAX = 100000,
+    ACT_BATCH = 256,
+};
+
+struct act_row {
+    struct lease_address address; /* all zero if it has none */
+    struct bytes key;             /* of a lease's client, or what a block is of */
+    uint64_t id, version;         /* of a reservation; or the kind and version of a block */
+    bool is_in_settings;          /* all of these are one batch, and so one new version */
+
+    struct act_texts { /* for people; each may be NULL */
+        const char *address, *client, *name, *network;
+    } shown;
+};
+
+struct act_batch {
+    const struct act_row *rows;
+    unsigned n;
+    bool is_trial;      /* only check it */
+    bool is_prompt;     /* as in struct call */
+    unsigned n_changed; /* result: `n`, less the rows that are gone meanwhile */
+};
+
+struct act {
+    const struct http_request *request;
+    struct http_answer *answer;
+    /* Makes one batch. Returns the response to that change, or NULL with the answer filled in. */
+    json_t *(*run)(const struct act *act, struct act_batch *batch);
+    const void *data; /* for run() */
+    size_t max;       /* of the rows */
+    bool is_narrowed; /* the request has a condition */
+    const char *note; /* on the selection, or NULL */
+
+    struct act_row *rows;
+    size_t n, capacity;
+    struct arena arena; /* is_exhausted also if `rows` could not grow */
+};
+
+/* Adds a copy of @row. Beyond act->max, it only counts. */
+void act_add(struct act *act, struct act_row row);
+
+/* Fills in the answer, unless @is_selected is false because it has an error already. Then frees all
+ * that @act has. */
+void act_answer(struct act *act, bool is_selected);
+
+#endif

@@ -1,0 +1,279 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/manage/admin/acts/act.h"
+#include "server/manage/admin/common/bulk.h"
+#include "server/manage/admin/machines/machines.h"
+#include "server/manage/admin/reservations/block_select.h"
+#include "server/manage/admin/reservations/block_set.h"
+#include "server/manage/admin/reservations/block_value.h"
+#include "server/manage/admin/reservations/reservation_select.h"
+
+/* Removes the reservations or blocks of a selection, or those of a selection of clients. */
+
+/* The cells that both queries have. */
+enum {
+    CELL_KEY,
+    CELL_VERSION,
+    CELL_ORIGIN,
+    CELL_ADDRESS,
+    CELL_CLIENT,
+    CELL_NAME,
+    CELL_NETWORK,
+    CELL_KIND
+};
+
+struct removal {
+    struct act act;
+    json_t *of_clients; /* if not NULL, only rows whose key it has count */
+    unsigned n_kept;    /* blocks of the settings */
+};
+
+static bool is_wanted(const struct removal *r, const struct query_cell *cells)
+{
+    return r->of_clients == NULL || json_object_get(r->of_clients, cells[CELL_KEY].text) != NULL;
+}
+
+static struct act_row row_of(const struct query_cell *cells)
+{
+    struct act_row row = {
+        .version = strtoull(cells[CELL_VERSION].text, NULL, 10),
+        .is_in_settings = strcmp(cells[CELL_ORIGIN].text, "file") == 0,
+        .shown = { cells[CELL_ADDRESS].text,
+                  cells[CELL_CLIENT].text,
+                  cells[CELL_NAME].text,
+                  cells[CELL_NETWORK].text },
+    };
+
+    if (row.shown.address == NULL || !lease_address_parse(row.shown.address, &row.address)) {
+        row.address = (struct lease_address){ .v4 = IP4_ANY };
+    }
+    return row;
+}
+
+/* --- reservations --- */
+
+static bool add_reservation(void *data, unsigned n_cells, const struct query_cell *cells)
+{
+    struct removal *r = data;
+    struct act_row row = row_of(cells);
+
+    (void)n_cells;
+    row.id = strtoull(cells[CELL_KEY].text, NULL, 16);
+    if (is_wanted(r, cells)) {
+        act_add(&r->act, row);
+    }
+    return true;
+}
+
+static json_t *remove_reservations(const struct act *act, struct act_batch *batch)
+{
+    struct arena arena;
+    struct change_set set = {
+        .n = batch->n, .is_dry_run = batch->is_trial, .is_prompt = batch->is_prompt, .arena = &arena
+    };
+
+    arena_init(&arena);
+    set.changes = arena_array(&arena, batch->n, sizeof *set.changes);
+    for (unsigned i = 0; set.changes != NULL && i < batch->n; i++) {
+        set.changes[i].name.id = batch->rows[i].id;
+        set.changes[i].version = batch->rows[i].version;
+    }
+
+    json_t *done =
+        set.changes == NULL ? NULL : change_set_run_whole(act->request, act->answer, &set);
+
+    arena_deinit(&arena);
+    return done;
+}
+
+static void write_reservations(const struct where *where, struct strbuf *sql)
+{
+    reservations_write_query(
+        "id, version, origin, coalesce(address, reserved6), coalesce(min(hw_address), client_id, "
+        "duid, "
+        "circuit_id, remote_id, interface_id), coalesce(comment, hostname), network",
+        where,
+        sql);
+}
+
+static void note_reservation(void *data, uint64_t id)
+{
+    const struct removal *r = data;
+    char key[2 * sizeof id + 1];
+
+    (void)snprintf(key, sizeof key, "%016llx", (unsigned long long)id);
+    (void)json_object_set_new(r->of_clients, key, json_true());
+}
+
+/* --- blocks --- */
+
+static bool add_block(void *data, unsigned n_cells, const struct query_cell *cells)
+{
+    struct removal *r = data;
+    struct act_row row = row_of(cells);
+    struct block_value value;
+
+    (void)n_cells;
+    if (!is_wanted(r, cells)) {
+        return true;
+    }
+    if (row.is_in_settings) {
+        r->n_kept++;
+        return true;
+    }
+    if (!block_value_parse(
+            cells[CELL_KIND].text,
+            row.shown.address != NULL ? row.shown.address : row.shown.client,
+            &value)) {
+        return false;
+    }
+    row.id = value.kind;
+    row.key = identifier_bytes(&value.id);
+    act_add(&r->act, row);
+    return true;
+}
+
+static json_t *remove_blocks(const struct act *act, struct act_batch *batch)
+{
+    struct block_change changes[ACT_BATCH];
+
+    for (unsigned i = 0; i < batch->n; i++) {
+        const struct act_row *row = &batch->rows[i];
+
+        changes[i] = (struct block_change){
+            .removes = true,
+            .subject = { (enum block_kind)row->id, row->key },
+            .version = row->version
+        };
+    }
+    if (batch->is_trial) {
+        return block_set_check(act->request, act->answer, changes, batch->n) ? json_object() : NULL;
+    }
+    return block_set_run(act->request, act->answer, changes, batch->n);
+}
+
+static void write_blocks(const struct where *where, struct strbuf *sql)
+{
+    blocks_write_query(
+        "kind || ' ' || replace(value, ':', ''), version, origin, iif(kind = 'address', value, "
+        "NULL), "
+        "iif(kind = 'address', NULL, value), comment, network, kind",
+        where,
+        sql);
+}
+
+static void note_block(void *data, struct block_subject subject)
+{
+    const struct removal *r = data;
+    char hex[2 * UINT8_MAX + 1], key[sizeof hex + 16];
+
+    (void)snprintf(
+        key,
+        sizeof key,
+        "%s %s",
+        block_kind_name(subject.kind),
+        bytes_format_hex(subject.value, '\0', hex, sizeof hex));
+    (void)json_object_set_new(r->of_clients, key, json_true());
+}
+
+/* --- both --- */
+
+struct kind {
+    enum where_list list;
+    void (*write_query)(const struct where *where, struct strbuf *sql);
+    bool (*add)(void *removal, unsigned n_cells, const struct query_cell *cells);
+    json_t *(*run)(const struct act *act, struct act_batch *batch);
+};
+
+static const struct kind reservations = {
+    WHERE_RESERVATIONS, write_reservations, add_reservation, remove_reservations
+};
+static const struct kind blocks = { WHERE_BLOCKS, write_blocks, add_block, remove_blocks };
+
+static bool select_rows(struct removal *r, const struct kind *kind, const struct where *where)
+{
+    const struct http_request *request = r->act.request;
+    const struct query_limits limits = { .rows = UINT32_MAX,
+                                         .ms = ROWS_LEASES_MS,
+                                         .test = where_test(where) };
+    const struct query_sink sink = { r, rows_pass_columns, kind->add };
+    char sql[WHERE_SQL_MAX], error[QUERY_ERROR_MAX] = "";
+    struct strbuf text = strbuf_of(sql, sizeof sql);
+    int outcome = ROWS_BUSY;
+
+    kind->write_query(where, &text);
+    if (query_gate_enter(request->gate) == 0) {
+        outcome = query_run(request->database, sql, &limits, &sink, error);
+        query_gate_leave(request->gate);
+    }
+    if (outcome != 0) {
+        handler_query_error(r->act.answer, outcome, error);
+    }
+    if (r->n_kept > 0) {
+        r->act.note = bulk_sentence(
+            &r->act.arena,
+            "the blocks that are in the settings stay (%u); remove those one by one, or there",
+            r->n_kept);
+    }
+    return outcome == 0;
+}
+
+/* Notes what the selected clients have. Their reservations in other networks than the selected one
+ * stay, so that becomes @ret_where. A block of a client holds everywhere. */
+static bool select_clients(struct removal *r, const struct kind *kind, struct where *ret_where)
+{
+    const struct machine_visitor visitor = { .reservation = note_reservation,
+                                             .block = note_block,
+                                             .data = r };
+    const char *network = http_argument(r->act.request, "network");
+    char error[WHERE_ERROR_MAX];
+
+    r->of_clients = json_object();
+    return r->of_clients != NULL &&
+           machines_visit(r->act.request, r->act.answer, &visitor, &r->act.is_narrowed) &&
+           (network == NULL || kind == &blocks ||
+            where_add(ret_where, kind->list, "network", network, error));
+}
+
+static void remove_rows(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct kind *kind,
+    bool is_of_clients)
+{
+    struct removal r = {
+        .act = { .request = request, .answer = answer, .run = kind->run, .max = CHANGE_SET_MAX }
+    };
+    struct where where = { .n = 0 };
+
+    arena_init(&r.act.arena);
+
+    const bool is_read = is_of_clients ? select_clients(&r, kind, &where)
+                                       : where_read(request, answer, kind->list, &where);
+
+    r.act.is_narrowed |= where.n > 0;
+    act_answer(&r.act, is_read && select_rows(&r, kind, &where));
+    json_decref(r.of_clients);
+}
+
+void api_remove_reservations(const struct http_request *request, struct http_answer *answer)
+{
+    remove_rows(request, answer, &reservations, false);
+}
+
+void api_remove_blocks(const struct http_request *request, struct http_answer *answer)
+{
+    remove_rows(request, answer, &blocks, false);
+}
+
+void api_unreserve_machines(const struct http_request *request, struct http_answer *answer)
+{
+    remove_rows(request, answer, &reservations, true);
+}
+
+void api_unblock_machines(const struct http_request *request, struct http_answer *answer)
+{
+    remove_rows(request, answer, &blocks, true);
+}

@@ -1,0 +1,98 @@
+// Changes all clients of a list at once. The node selects the rows, shows them in a dry run, and
+// then changes exactly those.
+
+import { ask, ifMatch } from "./ask.js";
+import { at, button, h } from "./dom.js";
+import { mindingFile, sendEdit } from "./in_settings.js";
+import { act, ASKS, explain, field, propose } from "./tell.js";
+import { doneWith } from "./undo.js";
+import { verbatim } from "./verbatim.js";
+import { count, plural } from "./words.js";
+
+const SHOWN = 5;
+
+/**
+ * @typedef {object} Act
+ * @property {string} route after /v1/machines:
+ * @property {string} label
+ * @property {string} purpose
+ * @property {string} noun of what it changes
+ * @property {string} verb
+ * @property {string} done
+ * @property {string} [promise] what a person must confirm
+ * @property {boolean} [isFinal]
+ */
+
+/** @type {Act[]} */
+const ACTS = [
+  {
+    route: "revoke", label: "Stop renewing", noun: "lease", verb: "Stop renewing",
+    done: "Stopped renewing", isFinal: true,
+    purpose: "Each client may use its address until its lease ends, and then needs another one.",
+  },
+  {
+    route: "release", label: "Free their addresses", noun: "lease", verb: "End", done: "Ended",
+    isFinal: true, promise: "These clients are gone",
+    purpose: "The addresses are free at once. If a client still uses one, another may get it too.",
+  },
+  {
+    route: "unreserve", label: "Remove their reservations", noun: "reservation", verb: "Remove",
+    done: "Removed", purpose: "Each client keeps its address until its lease ends.",
+  },
+  {
+    route: "unblock", label: "Unblock them", noun: "block", verb: "Lift", done: "Lifted",
+    purpose: "They get addresses again. A block of a MAC prefix stays.",
+  },
+];
+
+/** @typedef {{address: ?string, client: ?string, name: ?string, network: ?string}} Hit */
+
+/** @param {{selected: number, sample: Hit[]}} plan */
+const hitsOf = ({ selected, sample }) => h("ul", { class: "plain-list first" },
+  sample.slice(0, SHOWN).map((hit) => h("li", { class: "pair" },
+    h("span", {}, verbatim(hit.name ?? hit.client)),
+    h("small", {}, [hit.address, hit.network].filter(Boolean).join(" in ")))),
+  selected > SHOWN && h("li", { class: "quiet" }, `and ${count(selected - SHOWN)} more`));
+
+/**
+ * @param {Act} one
+ * @param {Record<string, string>} filter
+ */
+async function review(one, filter) {
+  const path = `machines:${one.route}?${new URLSearchParams(filter)}`;
+  const body = one.promise ? { force: true } : undefined;
+  // Whether to outdate a file of the settings is asked when the change is made.
+  const asIfEdited = one.route === "unreserve" ? "&edit-settings=yes" : "";
+  const plan = await ask(`/v1/${path}&dry-run=yes${asIfEdited}`, { method: "POST", body });
+  if (plan.selected === 0) {
+    return doneWith(`These clients have no ${one.noun} that this would change.`, plan);
+  }
+  propose({
+    title: `${one.verb} ${plural(plan.selected, one.noun)}`,
+    verb: one.verb,
+    isGrave: true,
+    says: [hitsOf(plan), one.purpose, one.isFinal && "This cannot be undone."],
+    fields: [one.promise && field(one.promise, { name: "sure", type: "checkbox", required: true })],
+    act: mindingFile(async () => {
+      const done = await sendEdit("POST", path, body, ifMatch(plan.etag));
+      return doneWith(`${one.done} ${plural(done.changed, one.noun)}.`, done);
+    }),
+  });
+  return ASKS;
+}
+
+/**
+ * @param {Record<string, string>} list the parameters of GET /v1/machines
+ * @param {number} total its clients, on all pages
+ */
+export function askToChangeAll(list, total) {
+  const filter = { ...list };
+  delete filter.sort;
+  const start = (/** @type {Act} */ one) => {
+    /** @type {HTMLDialogElement} */ (at("ask")).close();
+    act(() => review(one, filter));
+  };
+  explain(`Change all ${plural(total, "client")} of this list`,
+    ...ACTS.map((one) => h("div", {}, button(one.label, () => start(one)),
+      h("p", { class: "quiet" }, one.purpose))));
+}
