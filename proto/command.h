@@ -68,6 +68,7 @@ enum {
     CLUSTER_TOKEN_NAME_MAX = 40,
     CLUSTER_TOKEN_HASH_SIZE = 32,
     CLUSTER_TOKEN_ROLES = 5,
+    ROLE_NETWORKS_MAX = 1000, /* characters of the names of a limited role's networks */
     CLUSTER_TOKEN_ROLE_PREFIX = 4,
     CLUSTER_TOKEN_ROLE_METRICS = 5,
     CHANGE_SECRETS_MAX = 16, /* items in one ChangeSecrets */
@@ -103,6 +104,9 @@ bool block_subject_is_within_limits(const struct block_subject *s);
 
 /* Returns the name of @kind in SQL and in the API: "client-id", "hw-address" and so on. */
 const char *block_kind_name(enum block_kind kind);
+
+/* Returns true if @networks has no NUL, at which the limit of a token would seem to end. */
+bool cluster_token_networks_are_valid(struct bytes networks);
 
 /* Returns true for 1 to CLUSTER_TOKEN_NAME_MAX characters a-z, 0-9, '-', '_' and '.'. */
 bool cluster_token_name_is_valid(struct bytes name);

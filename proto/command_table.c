@@ -72,7 +72,9 @@ static bool label_is_valid(const void *record)
 
 static bool add_token_is_valid(const void *record)
 {
-    return cluster_token_name_is_valid(((const struct add_token_command *)record)->name);
+    const struct add_token_command *c = record;
+
+    return cluster_token_name_is_valid(c->name) && cluster_token_networks_are_valid(c->networks);
 }
 
 static bool change_secrets_is_valid(const void *record)

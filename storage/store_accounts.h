@@ -3,11 +3,19 @@
 
 #include "storage/store_secrets.h"
 
-/* The accounts of people are secrets of this kind. Each shows the name of its role, and hides the
- * hash of its password. */
+/* The accounts of people are secrets of this kind. Each shows the name of its role, followed by a
+ * space and its networks if it is limited. It hides the hash of its password. */
 #define ACCOUNT_KIND "account"
 
 enum { ACCOUNTS_MAX = 128 };
+
+struct account_role {
+    char name[16];
+    char networks[ROLE_NETWORKS_MAX + 1]; /* empty: it is unlimited */
+};
+
+/* Splits the shown part of an account. The name is empty if that is malformed. */
+struct account_role account_role_of(struct bytes shown);
 
 /*
  * Writes what stands for @account wherever the hash of a cluster token does: in sessions, in

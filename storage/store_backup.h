@@ -71,7 +71,8 @@ enum store_unseal_outcome {
 int store_backup_unseal(
     struct bytes image, const struct backup_key *key, uint8_t **ret_image, size_t *ret_n);
 
-/* A secret (store_secrets.h), or a cluster token, whose kind is "token". */
+/* A secret (store_secrets.h), or a cluster token, whose kind is "token", and which shows its
+ * networks. */
 struct backup_item {
     struct bytes kind, name, shown;
     unsigned token_role;

@@ -19,6 +19,12 @@ bool store_name_lasts(const struct store *s, const struct name_row *row, struct 
  * holds, and cannot record that. */
 bool store_name_is_held(const struct store *s, const struct name_row *row, struct instant now);
 
+/* Returns true if no client can claim @label under @names: a reservation or a static record has it,
+ * or it is barred. */
+struct names_settings;
+bool store_name_is_withheld(
+    const struct store *s, const struct names_settings *names, struct bytes label);
+
 /* Returns true if names still have to be updated for new settings: the leader must propose
  * NameLeases. */
 bool store_names_are_due(const struct store *s);

@@ -17,6 +17,7 @@ struct cluster_token {
     struct instant put_at;
     uint8_t author[AUTHOR_MAX];
     unsigned n_author;
+    char networks[ROLE_NETWORKS_MAX + 1]; /* as in AddToken */
 };
 
 struct store;
@@ -24,6 +25,9 @@ struct store;
 /* Returns whether there is a token with @hash that has not expired at the cluster time @now, or
  * an account with this account_token(). */
 bool store_accepts_token(const struct store *s, struct bytes hash, struct instant now);
+
+/* Iterates over the tokens, in no order. Start with *@cursor = 0. Returns NULL at the end. */
+const struct cluster_token *store_next_token(const struct store *s, unsigned *cursor);
 
 /* Returns whether a token has expired between the last log entry and @now. Without another entry,
  * a start with wrong clocks would not know that. */

@@ -19,6 +19,7 @@ add_library(config STATIC
   read_file.c
   charset_choice.c
   reservation_text.c
+  role_networks.c
   settings_condition.c
   settings_defaults.c
   settings_definitions.c

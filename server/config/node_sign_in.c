@@ -81,6 +81,49 @@ WALK_READER(node_read_site)
     *url = walk_copy_text(w, site);
 }
 
+/* Reads a mapping from each group to its networks. */
+static WALK_READER(read_limited_groups)
+{
+    const struct field of_one = { .name = f->name };
+    struct node_sign_in_roles *roles = record;
+
+    if (!walk_is_mapping(w, value, "the networks of each group")) {
+        return;
+    }
+
+    const yaml_node_pair_t *pairs = value->data.mapping.pairs.start;
+    const size_t n = (size_t)(value->data.mapping.pairs.top - pairs);
+
+    if (n > SIGN_IN_LIMITED_MAX) {
+        walk_problem(w, value, "%s: at most %d groups are possible", f->name, SIGN_IN_LIMITED_MAX);
+        return;
+    }
+
+    struct limited_group *groups = arena_array(w->arena, n + 1, sizeof *groups);
+
+    roles->limited = groups;
+    for (size_t i = 0; i < n && groups != NULL; i++) {
+        struct limited_group *group = &groups[roles->n_limited];
+        yaml_node_t *networks = walk_node(w, pairs[i].value);
+        struct node_name_list names = { .n = 0 };
+
+        *group =
+            (struct limited_group){ .name = walk_trimmed_text(
+                                        w, walk_node(w, pairs[i].key), "the name of a group") };
+        node_read_name_list(w, networks, &of_one, &names);
+
+        bool is_good = names.n > 0;
+
+        for (unsigned k = 0; is_good && k < names.n; k++) {
+            is_good = role_networks_add(&group->networks, names.at[k]);
+        }
+        if (!is_good) {
+            walk_problem(w, networks, "%s: expected " ROLE_NETWORKS_EXPECTED, f->name);
+        }
+        roles->n_limited += is_good && group->name != NULL;
+    }
+}
+
 /* clang-format off */
 static const struct field role_fields[] = {
     { .name = "admin",
@@ -89,6 +132,7 @@ static const struct field role_fields[] = {
     { .name = "operate",
       .read = node_read_name_list,
       .offset = offsetof(struct node_sign_in_roles, operate) },
+    { .name = "operate-in", .read = read_limited_groups },
     { .name = "read",
       .read = node_read_name_list,
       .offset = offsetof(struct node_sign_in_roles, read) },
@@ -99,7 +143,7 @@ static void finish_roles(struct walk *w, yaml_node_t *node, void *record)
 {
     const struct node_sign_in_roles *roles = record;
 
-    if (roles->admin.n + roles->operate.n + roles->read.n == 0) {
+    if (roles->admin.n + roles->operate.n + roles->n_limited + roles->read.n == 0) {
         walk_problem(
             w, node, "no group has a role; expected groups as in {admin: [network-admins]}");
     }

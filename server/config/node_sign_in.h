@@ -2,6 +2,7 @@
 #define CONFIG_NODE_SIGN_IN_H
 
 #include "proto/peer.h"
+#include "server/config/role_networks.h"
 #include "server/config/walk.h"
 
 /* The section `api: sign-in` of node.yaml: sign-in through a provider of OpenID Connect. */
@@ -9,6 +10,7 @@
 enum {
     SIGN_IN_TEXT_MAX = 512,
     SIGN_IN_NAMES_MAX = 64, /* groups of a role, or scopes */
+    SIGN_IN_LIMITED_MAX = 256,
 };
 
 struct node_name_list {
@@ -16,9 +18,17 @@ struct node_name_list {
     const char *const *at;
 };
 
+/* A group whose members have the role `operate` in some networks. */
+struct limited_group {
+    const char *name;
+    struct role_networks networks;
+};
+
 /* The provider's groups whose members get each role. */
 struct node_sign_in_roles {
     struct node_name_list read, operate, admin;
+    unsigned n_limited;
+    const struct limited_group *limited;
 };
 
 /* Off while `issuer` is empty. All texts are NUL-terminated. */

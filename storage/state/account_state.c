@@ -2,10 +2,25 @@
 
 #include <inttypes.h>
 #include <openssl/sha.h>
+#include <string.h>
 
 #include "base/check.h"
 #include "storage/state/audit_fields.h"
 #include "storage/state/secret_state.h"
+
+struct account_role account_role_of(struct bytes shown)
+{
+    const uint8_t *space = shown.n == 0 ? NULL : memchr(shown.at, ' ', shown.n);
+    const size_t n_name = space == NULL ? shown.n : (size_t)(space - shown.at);
+    const size_t n_networks = space == NULL ? 0 : shown.n - n_name - 1;
+    struct account_role role = { .name = "" };
+
+    if (n_name > 0 && n_name < sizeof role.name && n_networks < sizeof role.networks) {
+        memcpy(role.name, shown.at, n_name);
+        memcpy(role.networks, shown.at + shown.n - n_networks, n_networks);
+    }
+    return role;
+}
 
 void account_token(const struct cluster_secret *account, uint8_t ret_hash[CLUSTER_TOKEN_HASH_SIZE])
 {
@@ -33,6 +48,15 @@ bool state_accepts_account(const struct store *s, struct bytes hash)
     return false;
 }
 
+static void add_role(struct strbuf *fields, struct bytes shown, bool is_former)
+{
+    const struct account_role role = account_role_of(shown);
+
+    audit_add_text(fields, is_former ? "former-role" : "role", bytes_of_text(role.name));
+    audit_add_text(
+        fields, is_former ? "former-networks" : "networks", bytes_of_text(role.networks));
+}
+
 enum event_kind state_describe_account(
     const struct store *s, const struct secret_change *change, struct strbuf *fields)
 {
@@ -43,13 +67,13 @@ enum event_kind state_describe_account(
         return EVENT_COUNT;
     }
     audit_add_text(fields, "account", change->name);
-    audit_add_text(fields, "role", change->removes ? old->shown : change->shown);
+    add_role(fields, change->removes ? old->shown : change->shown, false);
     if (old == NULL || change->removes) {
         return old == NULL ? EVENT_ACCOUNT_ADDED : EVENT_ACCOUNT_REMOVED;
     }
     if (!bytes_equal(old->hidden, change->hidden)) {
         return EVENT_PASSWORD_CHANGED;
     }
-    audit_add_text(fields, "former-role", old->shown);
+    add_role(fields, old->shown, true);
     return EVENT_ACCOUNT_CHANGED;
 }

@@ -294,6 +294,7 @@ static void describe_add_token(struct audit_event *e, const struct apply_context
 
     e->kind = EVENT_TOKEN_ADDED;
     add_token(e, c->name, c->role, c->expires_at);
+    audit_add_text(&e->fields, "networks", c->networks);
 }
 
 static void describe_remove_token(struct audit_event *e, const struct apply_context *a)
@@ -303,6 +304,7 @@ static void describe_remove_token(struct audit_event *e, const struct apply_cont
     if (t != NULL) {
         e->kind = EVENT_TOKEN_REMOVED;
         add_token(e, bytes_of_text(t->name), t->role, t->expires_at);
+        audit_add_text(&e->fields, "networks", bytes_of_text(t->networks));
     }
 }
 

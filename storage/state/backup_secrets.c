@@ -44,6 +44,8 @@ bool backup_secrets_include(struct bytes kind)
 
 int store_backup_visit(struct bytes image, backup_item_visitor *visit, void *data)
 {
+    enum { NETWORKS_COLUMN = 7 };
+
     struct image_reader *from = NULL;
     struct image_header header;
     struct image_table t;
@@ -60,6 +62,7 @@ int store_backup_visit(struct bytes image, backup_item_visitor *visit, void *dat
             const struct backup_item token = {
                 .kind = bytes_of_text("token"),
                 .name = v[0].bytes,
+                .shown = row.n > NETWORKS_COLUMN ? v[NETWORKS_COLUMN].bytes : bytes_of(NULL, 0),
                 .token_role = (unsigned)v[1].integer,
             };
 

@@ -216,12 +216,23 @@ static bool is_of_node(const struct store *s, struct bytes label)
     return false;
 }
 
+static bool is_barred(const struct store *s, const struct names_settings *names, struct bytes label)
+{
+    return name_is_trusted(label) || names_is_never(names, label) || is_of_node(s, label);
+}
+
+bool store_name_is_withheld(
+    const struct store *s, const struct names_settings *names, struct bytes label)
+{
+    return name_owners_have(s->names.owners, names->zone, label) || is_barred(s, names, label);
+}
+
 bool name_candidate_is_allowed(const struct name_candidate *c, struct bytes label)
 {
     if (name_owners_have(c->s->names.owners, c->row.zone, label)) {
         return is_reserved_for(c, label);
     }
-    return !name_is_trusted(label) && !names_is_never(c->names, label) && !is_of_node(c->s, label);
+    return !is_barred(c->s, c->names, label);
 }
 
 bool name_candidate_is_open(const struct name_candidate *c, struct bytes label, unsigned n)

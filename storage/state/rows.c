@@ -12,7 +12,19 @@
 
 enum { ROW_DIGEST_MAX = 4096, IP6_COLUMNS_MAX = 4 };
 
-enum kind { NUMBER, LATER, BYTES, OPTIONAL, ARRAY, ADDRESS, BLOCK_KIND, IP6, COPY, TEXT6 };
+enum kind {
+    NUMBER,
+    LATER,
+    BYTES,
+    OPTIONAL,
+    LATER_BYTES,
+    ARRAY,
+    ADDRESS,
+    BLOCK_KIND,
+    IP6,
+    COPY,
+    TEXT6
+};
 
 /* How a byte string enters the digest: as it is, with a length prefix, or as a hash. Every role can
  * read the digest, which is not a one-way function, so a secret enters it as its SHA-256. */
@@ -64,11 +76,16 @@ struct row_statements rows_statements(enum row_table table)
     return tables[table].statements;
 }
 
+static bool is_later(const struct column *c)
+{
+    return c->kind == LATER || c->kind == LATER_BYTES;
+}
+
 unsigned rows_count_later(enum row_table table)
 {
     unsigned n = 0;
 
-    while (tables[table].columns[tables[table].n - 1 - n].kind == LATER) {
+    while (is_later(&tables[table].columns[tables[table].n - 1 - n])) {
         n++;
     }
     return n;
@@ -137,6 +154,7 @@ static void bind(struct db *db, enum db_statement s, int i, const struct column 
         db_bind_text(db, s, i, bytes_of_text(block_kind_name(*(const enum block_kind *)at)));
         break;
     case OPTIONAL:
+    case LATER_BYTES:
         db_bind_optional(db, s, i, bytes_at(c, at));
         break;
     case BYTES:
@@ -369,7 +387,7 @@ void rows_digest(struct digest *d, enum digest_change change, enum row_table tab
         if (c->kind == NUMBER || c->kind == BLOCK_KIND ||
             (c->kind == LATER && load(at, c->size) != 0)) {
             write_number(&w, load(at, c->size), c->width);
-        } else if (c->kind != LATER) {
+        } else if (!is_later(c) || (c->kind == LATER_BYTES && bytes_at(c, at).n > 0)) {
             write_bytes(&w, bytes_at(c, at), c->form);
         }
     }

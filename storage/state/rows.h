@@ -34,7 +34,8 @@ struct row_statements {
 };
 
 struct row_statements rows_statements(enum row_table table);
-unsigned rows_count_later(enum row_table table); /* its columns of the kind LATER */
+unsigned rows_count_later(
+    enum row_table table); /* its columns of the kinds LATER and LATER_BYTES */
 
 /* Insert or replace @row, or delete the row with its key. Return 0 or ERR_*. */
 int rows_put(struct db *db, enum row_table table, const void *row);

@@ -20,6 +20,7 @@ static struct token_row row_of(const struct cluster_token *t)
         .version = t->version,
         .put_at = t->put_at,
         .author = bytes_of(t->author, t->n_author),
+        .networks = bytes_of_text(t->networks),
     };
 }
 
@@ -31,6 +32,11 @@ const struct cluster_token *state_token(const struct store *s, struct bytes name
         }
     }
     return NULL;
+}
+
+const struct cluster_token *store_next_token(const struct store *s, unsigned *cursor)
+{
+    return *cursor < s->tokens.n ? &s->tokens.at[(*cursor)++] : NULL;
 }
 
 static bool is_valid_at(const struct store *s, const struct cluster_token *t, struct instant now)
@@ -110,6 +116,9 @@ static int remember(struct store *s, const struct token_row *row)
     if (row->author.n > 0) {
         memcpy(t.author, row->author.at, row->author.n);
     }
+    if (row->networks.n > 0) {
+        memcpy(t.networks, row->networks.at, row->networks.n);
+    }
     s->tokens.at[s->tokens.n++] = t;
     rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_TOKEN, row);
     return 0;
@@ -121,7 +130,8 @@ int state_load_token(struct store *s, enum row_table table)
     bool is_valid = rows_read(s->db, table, &row) && cluster_token_name_is_valid(row.name) &&
                     row.role >= 1 && row.role <= CLUSTER_TOKEN_ROLES &&
                     row.hash.n == CLUSTER_TOKEN_HASH_SIZE && row.expires_at.ms >= 0 &&
-                    row.expires_at.ms <= IMPORT_INSTANT_MAX_MS;
+                    row.expires_at.ms <= IMPORT_INSTANT_MAX_MS &&
+                    cluster_token_networks_are_valid(row.networks);
 
     return is_valid && s->tokens.n < CLUSTER_TOKENS_MAX ? remember(s, &row) : STATE_DAMAGED;
 }
@@ -130,7 +140,7 @@ int apply_add_token(const struct apply_context *a, struct result *result)
 {
     const struct add_token_command *c = &a->c->add_token;
     const struct token_row row = {
-        c->name, c->role, c->hash, c->expires_at, a->index, a->now, a->c->author,
+        c->name, c->role, c->hash, c->expires_at, a->index, a->now, a->c->author, c->networks,
     };
     int r = 0;
 

@@ -23,6 +23,7 @@ struct token_row {
     uint64_t version;
     struct instant put_at;
     struct bytes author;
+    struct bytes networks;
 };
 
 /* Returns the token called @name, or NULL. */

@@ -98,11 +98,12 @@ static void work(void *data)
     const struct bytes name = bytes_of_text(names[random_between(&chance, 1, 3)]);
     const uint8_t hash[CLUSTER_TOKEN_HASH_SIZE] = { (uint8_t)random_below(&chance, 256) };
     const struct command commands[] = {
-        { .kind = COMMAND_ADD_TOKEN,    .add_token = { name, 2, bytes_of(hash, sizeof hash), { 0 } } },
-        { .kind = COMMAND_REMOVE_TOKEN, .remove_token = { name }                                     },
+        { .kind = COMMAND_ADD_TOKEN,
+         .add_token = { .name = name, .role = 2, .hash = bytes_of(hash, sizeof hash) }          },
+        { .kind = COMMAND_REMOVE_TOKEN, .remove_token = { name }                                },
         { .kind = COMMAND_LABEL,
          .label = { .subject = { BLOCK_CLIENT_ID, name },
-                     .text = bytes_of_text(names[random_below(&chance, ARRAY_LENGTH(names))]) }      },
+                     .text = bytes_of_text(names[random_below(&chance, ARRAY_LENGTH(names))]) } },
     };
 
     if (!is_over && has_secrets) {

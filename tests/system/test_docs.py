@@ -109,14 +109,15 @@ def test_the_group_reads_the_database_and_is_no_admin(office):
 def test_a_program_signs_in_with_a_token(office):
     page = Page("guides/ACCESS.md")
     assert wait_for(lambda: office.machines[2].try_(page.block("leasehold trust")) == 0)
-    add, by_curl, by_command = page.block("token add").splitlines()
+    add, by_curl, by_command = page.block("token add grafana").splitlines()
     office.machines[2].sh(add)
     laptop = Machine(office, "laptop", lan="192.168.1.77")
     assert json.loads(laptop.sh(f"export no_proxy='*'; {by_curl}"))["node"] == 1
     assert "office" in laptop.sh(f"export no_proxy='*'; {by_command}")
     assert office.machines[3].sh(page.block("leasehold dashboard")).startswith("https://192.168.1.4:8443/#enter?code=")
     page.all_used("openssl req", "certificate: ",  # test_trust.py does these
-                  "ssh -N", "sign-in set", "sign-in check",  # test_sign_in.py, test_secrets.py and test_provider.py these
+                  "ssh -N", "sign-in set issuer", "sign-in check",  # test_sign_in.py, test_secrets.py and test_provider.py these
+                  "--networks",  # test_limited_roles.py this
                   "proxies:")  # and test_reverse_proxy.py this
 
 

@@ -12,6 +12,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("getTrust", "409"),  # a damaged certificate: test_trust
              ("deleteBlock", "409"), ("deleteBlock", "412"),  # a block of the settings: test_unblock; a race with their change
+             ("tryProvider", "409"),  # a limited group during an upgrade: test_limited_roles
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
              *(("enterSetup", status) for status in ("200", "401", "403")),  # a first start: test_setup
              ("runSetupStep", "200"), ("runSetupStep", "422"),
@@ -169,6 +170,7 @@ REQUESTS = [
     ("GET", "/v1/accounts", None, {}, 200),
     ("PUT", "/v1/accounts/desk", {"role": "admin"}, {}, 200),
     ("PUT", "/v1/accounts/desk", {}, {}, 400),
+    ("PUT", "/v1/accounts/desk", {"role": "operate", "networks": "nowhere"}, {}, 422),
     ("PUT", "/v1/accounts/nobody", {"role": "admin"}, {}, 404),
     *(("DELETE", f"/v1/accounts/{name}", None, {}, status) for name, status in (("desk", 200), ("desk", 404), ("Desk", 400))),
     ("PUT", "/v1/password", {"current": "ten letters", "password": "another one"}, {}, 409),
@@ -202,6 +204,8 @@ REQUESTS = [
     ("POST", "/v1/sign-in/provider:check", PROVIDER, {}, 200),
     ("POST", "/v1/sign-in/provider:check", {}, {}, 400),
     ("PUT", "/v1/sign-in/provider", {}, {}, 400),
+    *((method, f"/v1/sign-in/provider{verb}", {**PROVIDER, "roles": {"operate-in": {"it": "nowhere"}}}, {}, 422)
+      for method, verb in (("PUT", ""), ("POST", ":check"))),
     ("PUT", "/v1/sign-in/provider", PROVIDER, {}, 200),
     ("GET", "/v1/sign-in/provider", None, {}, 200),
     ("DELETE", "/v1/sign-in/provider?all=yes", None, {}, 400),

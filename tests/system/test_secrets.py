@@ -149,7 +149,7 @@ def test_a_change_of_the_provider_ends_its_sessions(lab, node):
 
 
 def test_the_command_of_the_guide_sets_the_provider(lab, node):
-    typed = Page("guides/ACCESS.md").block("sign-in set").replace("\\\n", "")
+    typed = Page("guides/ACCESS.md").block("sign-in set issuer").replace("\\\n", "")
     typed = typed.replace("https://id.example.net/realms/office", lab.provider.issuer)
     node.ctl(*typed.replace("client.secret", str(lab.provider.secret_file)).split()[1:], f"ca={lab.provider.pem}")
     assert Visitor(node).sign_in(lab.provider).said["role"] == "operate"

@@ -259,7 +259,7 @@ def test_without_a_terminal_no_port_opens_unasked(office):
     one.sh("systemctl restart leasehold")
     assert one.sh("leasehold dashboard").startswith("https://192.168.1.4:8443/#enter?code=")
 
-    add, by_curl, by_command = page.block("token add").replace("192.168.1.2", "192.168.1.4").splitlines()
+    add, by_curl, by_command = page.block("token add grafana").replace("192.168.1.2", "192.168.1.4").splitlines()
     assert wait_for(lambda: one.try_(f"leasehold trust >leasehold.pem; {add}") == 0), one.log()
     assert json.loads(office.first.sh(by_curl))["node"] == 1
     one.sh(page.block("openssl req").replace("192.168.1.2", "192.168.1.4"))

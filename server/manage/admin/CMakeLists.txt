@@ -91,10 +91,12 @@ add_library(admin STATIC
   common/event_text.c
   common/feature_level.c
   common/handler.c
+  common/limited_roles.c
   common/loop_read.c
   common/missing_secrets.c
   common/node_hosts.c
   common/node_hosts_collect.c
+  common/permit.c
   common/phrase.c
   common/secret_call.c
   common/settings_body.c

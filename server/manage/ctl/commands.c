@@ -635,7 +635,7 @@ const struct ctl_command ctl_commands[] = {
                 "again, because only its hash is stored. With --tokens, it goes into that file "
                 "instead, and no node has to run. Only a node that reads the file accepts such a "
                 "token, and the audit log does not show it.",
-        .options = OPTIONS(API, OPT(TOKENS), OPT(ROLE), OPT(CLUSTER), OPT(FOR), OPT(JSON)),
+        .options = OPTIONS(API, OPT(TOKENS), OPT(ROLE), OPT(NETWORKS), OPT(CLUSTER), OPT(FOR), OPT(JSON)),
         .run = ctl_token_add,
     },
     {
@@ -659,8 +659,9 @@ const struct ctl_command ctl_commands[] = {
         .name = "sign-in set",
         .request = REQUEST(put_provider),
         .arguments = "KEY=VALUE [KEY=VALUE...]",
-        .more = "The keys are those of api: sign-in in node.yaml, with roles.admin=GROUP,GROUP and "
-                "urls.NODE=URL. This command reads secret-file and ca; - is standard input. Other "
+        .more = "The keys are those of api: sign-in in node.yaml, with roles.admin=GROUP,GROUP, "
+                "roles.operate-in.GROUP=NETWORK,NETWORK and urls.NODE=URL. "
+                "This command reads secret-file and ca; - is standard input. Other "
                 "keys keep their values, and an empty value removes one. A new issuer, client-id "
                 "or ca needs the secret again.",
         .options = OPTIONS(API, OPT(JSON)),

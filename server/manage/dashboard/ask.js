@@ -56,7 +56,7 @@ export const ifMatch = (version) => ({ "If-Match": `"${version}"` });
 /* --- what the person may do --- */
 
 const ROLES = ["none", "read", "operate", "admin"];
-export const access = { name: "", role: "none", from_provider: false, account: "" };
+export const access = { name: "", role: "none", networks: null, from_provider: false, account: "" };
 export const learnRole = async () => Object.assign(access, await ask("/v1/access"));
 export const may = (needed) => ROLES.indexOf(access.role) >= ROLES.indexOf(needed);
 // A change also needs quorum.

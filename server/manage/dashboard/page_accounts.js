@@ -5,6 +5,7 @@ import { access, ask, may } from "./ask.js";
 import { button, h } from "./dom.js";
 import { changeOwnPassword, fixedName, proposeWithPassword } from "./password_dialog.js";
 import { nameField, newPasswordField } from "./password_fields.js";
+import { networksField, networksLine, roleOf } from "./role_networks.js";
 import { isSingle, state } from "./state.js";
 import { field, propose } from "./tell.js";
 import { naming } from "./verbatim.js";
@@ -15,6 +16,7 @@ import { ago, capital } from "./words.js";
  * @typedef {object} Account
  * @property {string} name
  * @property {keyof typeof ROLES} role
+ * @property {string | null} networks null: all
  * @property {string} author who changed it last
  * @property {string} put_at
  */
@@ -25,10 +27,14 @@ const ROLES = {
   admin: "Admin: changes everything",
 };
 
-/** @param {string} chosen */
-function roleField(chosen) {
+/**
+ * @param {string} chosen
+ * @param {?string} networks
+ */
+function roleFields(chosen, networks = null) {
   const options = Object.entries(ROLES).map(([value, text]) => h("option", { value }, text));
-  return field("Role", { name: "role" }, h("select", { value: chosen }, options));
+  const role = h("select", { value: chosen }, options);
+  return [field("Role", { name: "role" }, role), networksField(role, networks)];
 }
 
 /** @param {boolean} isFirst */
@@ -38,25 +44,28 @@ function add(isFirst) {
     title: "Add an account",
     verb: "Add the account",
     says: ["The person can change the password after signing in."],
-    fields: [nameField().row, password.row, roleField(isFirst ? "admin" : "operate")],
-    act: async ({ username, role }) => {
-      const body = { name: username.toLowerCase(), role, password: password.input.value };
+    fields: [nameField().row, password.row, ...roleFields(isFirst ? "admin" : "operate")],
+    act: async ({ username, ...values }) => {
+      const name = username.toLowerCase();
+      const body = { name, ...roleOf(values), password: password.input.value };
       await ask("/v1/accounts", { method: "POST", body });
-      return { told: naming`The account ${body.name} is added.` };
+      return { told: naming`The account ${name} is added.` };
     },
   });
 }
 
 /** @param {Account} account */
-function changeRole({ name, role }) {
+function changeRole({ name, role, networks }) {
   propose({
     title: `Change the role of ${name}`,
     verb: "Change the role",
     says: ["The person has to sign in again."],
-    fields: [roleField(role)],
-    act: async (/** @type {{ role: string }} */ body) => {
+    fields: roleFields(role, networks),
+    act: async (/** @type {{ role: string, networks: string }} */ values) => {
+      const body = roleOf(values);
       await ask(`/v1/accounts/${name}`, { method: "PUT", body });
-      return { told: naming`The account ${name} has the role ${body.role}.` };
+      const where = body.networks ? ` in ${body.networks}` : "";
+      return { told: naming`The account ${name} has the role ${body.role}${where}.` };
     },
   });
 }
@@ -112,6 +121,7 @@ function item(account) {
         h("b", { translate: "no" }, account.name),
         h("span", { class: "chip" }, capital(account.role)),
         account.name === access.account && h("span", { class: "chip" }, "You")),
+      networksLine(account.networks),
       h("p", { class: "quiet" }, "Changed ", ago(account.put_at), naming` by ${account.author}.`)),
     state.status.majority && h("p", { class: "row" }, actions(account)));
 }

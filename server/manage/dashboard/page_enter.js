@@ -48,6 +48,7 @@ const signOut = () => act(async () => {
 // An account goes by its own name, and a role is not said twice.
 function whoIsIn() {
   const name = access.account || access.name;
+  if (access.networks) return `${name} (operate in ${access.networks.replaceAll(",", ", ")})`;
   return name.split(" ").includes(access.role) ? name : `${name} (${access.role})`;
 }
 

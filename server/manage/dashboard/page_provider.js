@@ -43,6 +43,37 @@ function requirePassed({ checks }) {
   }
 }
 
+/** @type {Input} */
+const LIMITED = {
+  name: "operate-in",
+  label: "Groups with the role operate in some networks",
+  type: "lines",
+  example: "GROUP: NETWORK, NETWORK",
+};
+
+/** @param {?Keys} stored */
+function limitedLines(stored) {
+  return Object.entries(stored?.roles[LIMITED.name] ?? {})
+    .map(([group, networks]) => `${group}: ${[networks].flat().join(", ")}`);
+}
+
+/**
+ * Reverses limitedLines(). The name of a group may have colons.
+ * @param {string} text
+ */
+function limitedGroups(text) {
+  /** @type {Map<string, string[]>} */
+  const groups = new Map();
+  for (const line of lines(text)) {
+    const [, group, networks] = /^(.*\S)\s*:([^:]+)$/.exec(line) ?? [];
+    if (!group) {
+      throw new Error(`expected a group, a colon and its networks in "${line}"`);
+    }
+    groups.set(group, [...groups.get(group) ?? [], ...networks.split(/[\s,]+/).filter(Boolean)]);
+  }
+  return Object.fromEntries(groups);
+}
+
 /** @type {(values: Keys, stored: ?Keys) => Keys} */
 function keysOf(values, stored) {
   const typed = [...CLIENT, ...CLAIMS].map(({ name }) => [name, values[name]]);
@@ -53,7 +84,10 @@ function keysOf(values, stored) {
       scopes: lines(values.scopes),
       urls: filled({ ...stored?.urls, ...Object.fromEntries(urls) }),
     }),
-    roles: filled(Object.fromEntries(ROLES.map((role) => [role, lines(values[role])]))),
+    roles: filled({
+      ...Object.fromEntries(ROLES.map((role) => [role, lines(values[role])])),
+      [LIMITED.name]: limitedGroups(values[LIMITED.name]),
+    }),
   };
 }
 
@@ -64,6 +98,7 @@ function fieldsOf(stored) {
   return h("div", { class: "form shared" },
     CLIENT.map((input) => inputField(input, stored)),
     ROLES.map((role) => inputField(list(role, `Groups with the role ${role}`), stored?.roles)),
+    inputField(LIMITED, { [LIMITED.name]: limitedLines(stored) }),
     moreFields([
       sites().map(({ node, site }) => inputField(
         { name: String(node), label: `URL of ${nodeName(node)}`, example: site }, stored?.urls)),
@@ -120,7 +155,9 @@ function summary({ keys, author }) {
     h("ul", { class: "card receivers" },
       line(keys.issuer, `Client ID ${keys["client-id"]}. Set by ${author}.`),
       ROLES.filter((role) => keys.roles[role]).map(
-        (role) => line(`Role ${role}`, [keys.roles[role]].flat().join("; ")))),
+        (role) => line(`Role ${role}`, [keys.roles[role]].flat().join("; "))),
+      limitedLines(keys).length > 0
+        && line("Role operate in some networks", limitedLines(keys).join("; "))),
     h("p", { class: "row" },
       button("Test", () => act(test)),
       mayChange("admin") && [button("Change", () => edit(keys)), button("Remove", remove)]));

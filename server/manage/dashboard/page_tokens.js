@@ -3,6 +3,7 @@
 import { accessHead } from "./access_tabs.js";
 import { access, ask, may, mayChange } from "./ask.js";
 import { at, button, h } from "./dom.js";
+import { networksField, networksLine, roleOf } from "./role_networks.js";
 import { isSingle, redraw } from "./state.js";
 import { field, propose, tell } from "./tell.js";
 import { trustEntry } from "./trust.js";
@@ -14,6 +15,7 @@ import { ago, capital } from "./words.js";
  * @typedef {object} Token
  * @property {string} name
  * @property {keyof typeof ROLES} role
+ * @property {string | null} networks null: all
  * @property {string | null} expires_at null: never
  * @property {number} expired 1 or 0
  * @property {string | null} author who added it
@@ -49,9 +51,9 @@ function select(choices, chosen) {
   return h("select", { value: chosen }, options);
 }
 
-/** @param {{ name: string, role: string, lifetime: string }} values */
-async function requestAdd({ name, role, lifetime }) {
-  const body = { name: name.toLowerCase(), role, for: lifetime || undefined };
+/** @param {{ name: string, role: string, networks: string, lifetime: string }} values */
+async function requestAdd({ name, lifetime, ...values }) {
+  const body = { name: name.toLowerCase(), ...roleOf(values), for: lifetime || undefined };
   const { token } = await ask("/v1/tokens", { method: "POST", body });
   added = { name: body.name, token, session: JSON.stringify(access), isNew: true };
 }
@@ -59,13 +61,15 @@ async function requestAdd({ name, role, lifetime }) {
 function add() {
   /** @type {[string, string][]} */
   const roles = Object.entries(ROLES).map(([role, does]) => [role, `${capital(role)}: ${does}`]);
+  const role = select(roles, "operate");
   propose({
     title: "Add a token",
     verb: "Add the token",
     says: ["Give each program its own. Its changes then carry this name."],
     fields: [
       field("Name", { name: "name", required: true, autocapitalize: "none", spellcheck: false }),
-      field("Role", { name: "role" }, select(roles, "operate")),
+      field("Role", { name: "role" }, role),
+      networksField(role),
       field("Valid for", { name: "lifetime" }, select(Object.entries(LIFETIMES), "1y")),
     ],
     act: requestAdd,
@@ -142,6 +146,7 @@ function row(token) {
         h("b", { translate: "no" }, token.name),
         h("span", { class: "chip" }, capital(token.role)),
         token.expired > 0 && h("span", { class: "chip bad" }, "Expired")),
+      networksLine(token.networks),
       h("p", { class: "quiet" },
         end(token), ". Added ", ago(token.put_at),
         token.author && naming` by ${token.author}`, ".")),

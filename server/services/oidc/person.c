@@ -104,15 +104,32 @@ static bool has_any(const json_t *groups, const struct node_name_list *wanted)
     return false;
 }
 
-static enum role role_of(const struct node_sign_in_roles *roles, const json_t *groups)
+/* Gives @person the highest role of @groups. Returns false if it has too many networks. */
+static bool find_role(
+    const struct node_sign_in_roles *roles, const json_t *groups, struct person *person)
 {
     if (has_any(groups, &roles->admin)) {
-        return ROLE_ADMIN;
+        person->role = ROLE_ADMIN;
+        return true;
     }
     if (has_any(groups, &roles->operate)) {
-        return ROLE_OPERATE;
+        person->role = ROLE_OPERATE;
+        return true;
     }
-    return has_any(groups, &roles->read) ? ROLE_READ : ROLE_NONE;
+    for (unsigned i = 0; i < roles->n_limited; i++) {
+        const struct limited_group *group = &roles->limited[i];
+
+        if (json_object_get(groups, group->name) != NULL &&
+            !role_networks_add(&person->networks, group->networks.text)) {
+            return false;
+        }
+    }
+    if (person->networks.text[0] != '\0') {
+        person->role = ROLE_OPERATE;
+    } else if (has_any(groups, &roles->read)) {
+        person->role = ROLE_READ;
+    }
+    return true;
 }
 
 /* Entra ID leaves out a long list of groups, and marks that in one of two ways. The first is a
@@ -198,11 +215,20 @@ bool person_from_claims(
     const char *claim = (const char *)config->groups_claim.at;
     json_t *groups = groups_of(find_claim(claims, claim));
 
+    *ret_person = (struct person){ .role = ROLE_NONE };
     find_name(config, host, claims, ret_person->name);
     (void)snprintf(
         ret_person->subject, sizeof ret_person->subject, "%s", member_text(claims, "sub"));
-    ret_person->role = is_unverified(claims, claim) ? ROLE_NONE : role_of(&config->roles, groups);
-    if (ret_person->role == ROLE_NONE) {
+    if (!is_unverified(claims, claim) && !find_role(&config->roles, groups, ret_person)) {
+        error->fault = OIDC_DENIED;
+        (void)snprintf(
+            error->text,
+            sizeof error->text,
+            "the groups of the account %s have too many networks: their names may have %d "
+            "characters",
+            ret_person->name,
+            ROLE_NETWORKS_MAX);
+    } else if (ret_person->role == ROLE_NONE) {
         refuse(ret_person->name, claim, claims, groups, error);
     }
     json_decref(groups);

@@ -16,6 +16,7 @@ struct person {
     char name[AUTHOR_MAX + 1];            /* printable UTF-8; the author of the person's changes */
     char subject[PERSON_SUBJECT_MAX + 1]; /* the provider's permanent ID of the person; untrusted */
     enum role role;
+    struct role_networks networks; /* to which it is limited */
 };
 
 /* Returns true if @claims have the groups, or say why not, so that a sign-in needs no UserInfo. */

@@ -524,8 +524,9 @@ SELECT
     CAST(t.author AS TEXT) AS author,
     strftime('%Y-%m-%d %H:%M:%f', t.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     nullif(t.expires_at_ms, 0) AS expires_at_ms,
-    t.put_at_wall AS put_at_ms
-FROM (SELECT name, role, expires_at_ms, author, put_at_ms,
+    t.put_at_wall AS put_at_ms,
+    CAST(t.networks AS TEXT) AS networks
+FROM (SELECT name, role, networks, expires_at_ms, author, put_at_ms,
     put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall FROM token) AS t;
 
 -- Every node that ever joined, or was added.

@@ -119,7 +119,10 @@ static struct command add_token(const char *name, const char *hash)
 {
     return (struct command){
         .kind = COMMAND_ADD_TOKEN,
-        .add_token = { bytes_of_text(name), 2, bytes_of_text(hash), { START } }
+        .add_token = { .name = bytes_of_text(name),
+                      .role = 2,
+                      .hash = bytes_of_text(hash),
+                      .expires_at = { START } }
     };
 }
 

@@ -187,16 +187,18 @@ TEST(a_cookie_works_only_with_the_key_of_its_browser)
 
 struct provider {
     enum role role;
+    struct role_networks networks;
     unsigned n_asked;
 };
 
 /* Each refresh token is the number of the requests so far, and works once. */
-static enum role confirm(void *data, const struct grant *grant, char **refresh_token)
+static enum role confirm(void *data, struct grant *grant, char **refresh_token)
 {
     struct provider *p = data;
 
     assert_true(grant->is_from_provider);
     assert_int_equal((*refresh_token)[0]++, '0' + p->n_asked++);
+    grant->networks = p->networks;
     return p->role;
 }
 
@@ -204,7 +206,7 @@ TEST(a_session_from_the_provider_counts_only_while_it_is_confirmed)
 {
     const int64_t limit = 15 * 60 * 1000;
     struct grant grant = { .role = ROLE_ADMIN, .is_from_provider = true };
-    struct provider p = { .role = ROLE_READ };
+    struct provider p = { .role = ROLE_OPERATE, .networks = { "physics" } };
     char secret[TOKEN_CODE_MAX];
     const struct credentials brief = begin(grant);
 
@@ -221,7 +223,8 @@ TEST(a_session_from_the_provider_counts_only_while_it_is_confirmed)
     assert_false(is_open(brief, after(limit, 0)));
 
     sessions_confirm(&mine, after(4 * limit, 0), confirm, &p); /* after a pause */
-    assert_true(is_open(mine, after(5 * limit - 1, 0)) && found.role == ROLE_READ);
+    assert_true(is_open(mine, after(5 * limit - 1, 0)) && found.role == ROLE_OPERATE);
+    assert_string_equal(found.networks.text, "physics");
     p.role = ROLE_NONE;
     for (unsigned i = 0; i < 2; i++) {
         sessions_confirm(&mine, after(5 * limit - 1, 0), confirm, &p);

@@ -68,6 +68,34 @@ static struct person person_of(const char *api, const char *claims_text)
     return person;
 }
 
+TEST(limited_groups_add_up_and_an_unlimited_one_lifts_the_limit)
+{
+    static const char api[] = HTTPS "sign-in: {" ISSUER "roles: {read: r, operate: o, operate-in: "
+                                    "{p: [physics, lab], c: 'lab, chemistry'}}}";
+
+    static const struct {
+        const char *claims;
+        enum role role;
+        const char *networks;
+    } cases[] = {
+        { "{\"groups\": [\"r\", \"p\"]}", ROLE_OPERATE, "physics,lab"           },
+        { "{\"groups\": [\"c\", \"p\"]}", ROLE_OPERATE, "physics,lab,chemistry" },
+        { "{\"groups\": [\"p\", \"o\"]}", ROLE_OPERATE, ""                      },
+        { "{\"groups\": [\"r\"]}",        ROLE_READ,    ""                      },
+        { "{\"groups\": [\"physics\"]}",  ROLE_NONE,    ""                      },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        const struct person person = person_of(api, cases[i].claims);
+
+        assert_int_equal(person.role, cases[i].role);
+        assert_string_equal(person.networks.text, cases[i].networks);
+    }
+    assert_null(parse(HTTPS "sign-in: {" ISSUER "roles: {read: r, operate-in: {p: []}}}"));
+    assert_null(parse(HTTPS "sign-in: {" ISSUER "roles: {read: r, operate-in: {p: ','}}}"));
+    assert_null(parse(HTTPS "sign-in: {" ISSUER "roles: {read: r, operate-in: [p]}}"));
+}
+
 TEST(dots_lead_into_a_claim_unless_one_has_that_very_name)
 {
     static const char api[] = HTTPS "sign-in: {" ISSUER ROLES ", groups-claim: realm.roles}";
@@ -159,6 +187,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_wrong_section_is_refused),
+        cmocka_unit_test(limited_groups_add_up_and_an_unlimited_one_lifts_the_limit),
         cmocka_unit_test(dots_lead_into_a_claim_unless_one_has_that_very_name),
         cmocka_unit_test(a_configured_name_claim_falls_back_to_the_subject_alone),
         cmocka_unit_test(a_long_misleading_name_keeps_the_host_of_the_provider),

@@ -33,8 +33,10 @@ static void on_secrets(void *data, const struct store *store)
     while (n < CLUSTER_TOKENS_MAX &&
            (account = store_next_secret(store, ACCOUNT_KIND, &cursor)) != NULL) {
         struct cluster_token *t = &k->accounts[n++];
+        const struct account_role role = account_role_of(account->shown);
 
-        t->role = (uint8_t)role_by_name((const char *)account->shown.at);
+        t->role = (uint8_t)role_by_name(role.name);
+        memcpy(t->networks, role.networks, sizeof t->networks);
         account_token(account, t->hash);
     }
     tokens_set_accounts(k->tokens, k->accounts, n);

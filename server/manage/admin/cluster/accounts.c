@@ -3,6 +3,7 @@
 
 #include "server/manage/admin/cluster/backup_passphrase.h"
 #include "server/manage/admin/cluster/sign_in_password.h"
+#include "server/manage/admin/common/limited_roles.h"
 #include "server/manage/admin/common/secret_call.h"
 #include "server/services/json/member.h"
 #include "server/services/pki/password.h"
@@ -19,16 +20,19 @@ static bool read_accounts(struct call *call, const struct admin_sources *sources
     unsigned cursor = 0;
 
     while ((account = store_next_secret(sources->store, ACCOUNT_KIND, &cursor)) != NULL) {
+        const struct account_role role = account_role_of(account->shown);
         char time[INSTANT_TEXT_MAX];
 
         (void)json_array_append_new(
             list,
             json_pack(
-                "{s:s, s:s, s:o, s:s}",
+                "{s:s, s:s, s:s?, s:o, s:s}",
                 "name",
                 (const char *)account->name.at,
                 "role",
-                (const char *)account->shown.at,
+                role.name,
+                "networks",
+                role.networks[0] == '\0' ? NULL : role.networks,
                 "author",
                 rows_text((const char *)account->author.at),
                 "put_at",
@@ -60,9 +64,10 @@ enum action { ADD, CHANGE, REMOVE };
 struct change_input {
     enum action action;
     char name[TOKEN_NAME_MAX + 1];
-    enum role role;               /* ROLE_NONE: it stays */
-    char hash[PASSWORD_HASH_MAX]; /* empty: it stays */
-    bool has_key;                 /* the password may become the passphrase of the backups */
+    enum role role;                          /* ROLE_NONE: it stays */
+    char shown[sizeof(struct account_role)]; /* the role with its networks; empty: it stays */
+    char hash[PASSWORD_HASH_MAX];            /* empty: it stays */
+    bool has_key; /* the password may become the passphrase of the backups */
     struct backup_key key;
 };
 
@@ -119,7 +124,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
     struct secret_change change = {
         .kind = bytes_of_text(ACCOUNT_KIND),
         .name = bytes_of_text(input->name),
-        .shown = bytes_of_text(input->role == ROLE_NONE ? "" : role_name(input->role)),
+        .shown = bytes_of_text(input->shown),
         .hidden = bytes_of_text(input->hash),
         .expects = input->action == ADD ? SECRET_ABSENT : SECRET_ANY,
         .removes = input->action == REMOVE,
@@ -147,6 +152,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 struct wish {
     enum action action;
     const char *name, *role, *password;
+    bool is_own; /* the caller's own password */
 };
 
 /* Returns NULL, or why @wish is invalid. */
@@ -188,13 +194,16 @@ static void carry_out(
 {
     static const struct call_task task = { prepare, explain };
     const char *why = check(wish);
+    const enum role role = wish.role == NULL ? ROLE_NONE : role_by_name(wish.role);
+    struct role_networks networks;
     bool needs_key = false;
 
     if (why != NULL) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, why, NULL);
         return;
     }
-    if (wish.password != NULL && !ask_for_key(request, answer, wish, &needs_key)) {
+    if (!limited_role_read(request, answer, role, &networks) ||
+        (wish.password != NULL && !ask_for_key(request, answer, wish, &needs_key))) {
         return;
     }
 
@@ -208,8 +217,15 @@ static void carry_out(
     }
     input->action = wish.action;
     input->has_key = needs_key;
-    input->role = wish.role == NULL ? ROLE_NONE : role_by_name(wish.role);
+    input->role = role;
+    if (role != ROLE_NONE) {
+        const char *space = networks.text[0] == '\0' ? "" : " ";
+
+        (void)snprintf(
+            input->shown, sizeof input->shown, "%s%s%s", role_name(role), space, networks.text);
+    }
     (void)snprintf(input->name, sizeof input->name, "%s", wish.name);
+    call->is_own_password = wish.is_own;
     call->input = input;
     call->task = &task;
     handler_answer_change(request, answer, call);
@@ -280,7 +296,11 @@ static void change_own(
     if (r == SIGN_IN_WRONG) {
         http_problem(answer, MHD_HTTP_FORBIDDEN, "the current password is wrong", NULL);
     } else if (r == 0) {
-        carry_out(request, answer, (struct wish){ CHANGE, own.account, NULL, password });
+        const struct wish wish = {
+            .action = CHANGE, .name = own.account, .password = password, .is_own = true
+        };
+
+        carry_out(request, answer, wish);
         answer->is_of_change = true;
     }
 }

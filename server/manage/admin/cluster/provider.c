@@ -1,14 +1,15 @@
 #include "server/manage/admin/cluster/provider.h"
 
 #include "server/manage/admin/cluster/shared_section.h"
+#include "server/manage/admin/common/limited_roles.h"
 #include "server/services/oidc/check.h"
 #include "server/services/oidc/provider.h"
 
 static const char *const binding_keys[] = { "issuer", "client-id", "ca", NULL };
 static const char *const free_keys[] = { "roles",      "urls",   "groups-claim",
                                          "name-claim", "scopes", NULL };
-static const struct shared_kind sign_in = { "sign-in", binding_keys, free_keys };
-static const struct shared_section section = { .kind = &sign_in, .name = "provider" };
+static const struct shared_kind sign_in = { PROVIDER_KIND, binding_keys, free_keys };
+static const struct shared_section section = { .kind = &sign_in, .name = PROVIDER_NAME };
 
 void provider_follow(const struct store *s, struct oidc *oidc, struct sessions *sessions)
 {
@@ -75,6 +76,11 @@ static bool read_provider(
     if (!oidc_read_shared(request->oidc, &s->text, ret)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, s->text.error, NULL);
         return false;
+    }
+    for (unsigned i = 0; i < ret->roles.n_limited; i++) {
+        if (!limited_role_check(request, answer, &ret->roles.limited[i].networks)) {
+            return false;
+        }
     }
     return true;
 }

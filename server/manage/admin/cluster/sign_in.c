@@ -35,15 +35,21 @@ static json_t *time_of(struct moment moment)
     return json_string(instant_format((struct instant){ moment.wall_ms }, text));
 }
 
-/* Answers with the caller's role and name. @session is NULL without one. */
-static void answer_access(
-    struct http_answer *answer,
-    enum role role,
-    const char *name,
-    const char *by,
-    const struct grant *session)
+/* Answers with the caller's role and name. */
+static void answer_access(struct http_answer *answer, const struct grant *grant, const char *by)
 {
-    json_t *access = json_pack("{s:s, s:s, s:s}", "role", role_name(role), "name", name, "by", by);
+    const struct grant *session = strcmp(by, "session") == 0 ? grant : NULL;
+    const char *networks = grant->networks.text[0] == '\0' ? NULL : grant->networks.text;
+    json_t *access = json_pack(
+        "{s:s, s:s?, s:s, s:s}",
+        "role",
+        role_name(grant->role),
+        "networks",
+        networks,
+        "name",
+        grant->author,
+        "by",
+        by);
 
     (void)json_object_set_new(
         access, "ends_at", session == NULL ? json_null() : time_of(session->ends));
@@ -59,16 +65,16 @@ static void answer_access(
 
 void api_get_access(const struct http_request *request, struct http_answer *answer)
 {
-    char author[HTTP_AUTHOR_MAX];
-    struct grant grant;
+    struct grant grant = { .role = request->role };
 
     lease_cache_expect(request->leases); /* the dashboard's first request: warm the cache */
     if (sessions_find(&request->credentials, moment_now(), &grant)) {
-        answer_access(answer, grant.role, grant.author, "session", &grant);
+        answer_access(answer, &grant, "session");
     } else {
-        const char *by = request->tokens == NULL ? "socket" : "token";
-
-        answer_access(answer, request->role, http_author(request, author), by, NULL);
+        _Static_assert(sizeof grant.author == HTTP_AUTHOR_MAX, "an author fits");
+        (void)http_author(request, grant.author);
+        (void)credentials_rights(&request->credentials, &grant.networks);
+        answer_access(answer, &grant, request->tokens == NULL ? "socket" : "token");
     }
 }
 
@@ -152,6 +158,7 @@ static int check_token(
     }
     if (r == 0) {
         ret_grant->role = identity.role;
+        ret_grant->networks = identity.networks;
         ret_grant->token = tokens_ref(request->tokens, authorization);
         (void)snprintf(ret_grant->author, sizeof ret_grant->author, "token %s", identity.name);
     }
@@ -194,7 +201,7 @@ void sign_in_begin(
         subject == NULL ? "" : " subject=",
         subject == NULL ? "" : log_text(bytes_of_text(subject), id, sizeof id));
     sign_in_set_cookie(answer, request->cookie, secret, SESSION_MS / 1000);
-    answer_access(answer, grant->role, grant->author, "session", grant);
+    answer_access(answer, grant, "session");
 }
 
 static bool read_lack_of_accounts(struct call *call, const struct admin_sources *sources)

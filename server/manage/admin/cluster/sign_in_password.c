@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 #include <strings.h>
 
 #include "base/log.h"
@@ -29,9 +30,10 @@ static bool is_locked_out(const struct http_request *request, struct http_answer
 static struct grant grant_of(const struct cluster_secret *account, struct tokens *tokens)
 {
     const char *name = (const char *)account->name.at;
-    struct grant grant = { .role = role_by_name((const char *)account->shown.at),
-                           .token.tokens = tokens };
+    const struct account_role role = account_role_of(account->shown);
+    struct grant grant = { .role = role_by_name(role.name), .token.tokens = tokens };
 
+    memcpy(grant.networks.text, role.networks, sizeof role.networks);
     account_token(account, grant.token.hash);
     (void)snprintf(grant.account, sizeof grant.account, "%s", name);
     (void)snprintf(grant.author, sizeof grant.author, "user %s", name);

@@ -127,7 +127,9 @@ static void finish(
         return;
     }
 
-    struct grant grant = { .role = identity.person.role, .is_from_provider = true };
+    struct grant grant = { .role = identity.person.role,
+                           .networks = identity.person.networks,
+                           .is_from_provider = true };
 
     (void)snprintf(grant.author, sizeof grant.author, "%s", identity.person.name);
     if (token_hash(identity.person.subject, grant.subject)) {

@@ -5,6 +5,7 @@
 #include "server/config/node_file.h"
 #include "server/config/values.h"
 #include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/common/limited_roles.h"
 #include "server/services/json/member.h"
 
 /* /v1/tokens: lists, adds and removes the cluster tokens, which every node accepts. */
@@ -79,7 +80,8 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
 }
 
 /* Returns the call that adds a new random token, or NULL when out of memory or of randomness. */
-static struct call *new_add_call(const char *name, enum role role, int64_t lifetime_ms)
+static struct call *new_add_call(
+    const char *name, enum role role, const char *networks, int64_t lifetime_ms)
 {
     static const struct call_task task = { prepare_add, explain };
     struct call *call = call_new(CALL_PROPOSE);
@@ -96,14 +98,17 @@ static struct call *new_add_call(const char *name, enum role role, int64_t lifet
         .kind = COMMAND_ADD_TOKEN,
         .add_token.name = arena_copy(&call->arena, bytes_of_text(name)),
         .add_token.role = (uint8_t)role,
+        .add_token.networks = arena_copy(&call->arena, bytes_of_text(networks)),
         .add_token.hash = bytes_of(input->hash, sizeof input->hash),
     };
     call->json = json_pack(
-        "{s:s, s:s, s:n, s:s}",
+        "{s:s, s:s, s:s?, s:n, s:s}",
         "name",
         name,
         "role",
         role_name(role),
+        "networks",
+        networks[0] == '\0' ? NULL : networks,
         "expires_at",
         "token",
         token);
@@ -115,6 +120,7 @@ void api_add_token(const struct http_request *request, struct http_answer *answe
     const char *name = member_text(request->object, "name");
     const enum role role = token_role_by_name(member_text(request->object, "role"));
     const char *lifetime = json_string_value(json_object_get(request->object, "for"));
+    struct role_networks networks;
     uint64_t ms = 0;
 
     if (!handler_check_name(name, answer)) {
@@ -136,7 +142,9 @@ void api_add_token(const struct http_request *request, struct http_answer *answe
             NULL);
         return;
     }
-    answer_change(request, answer, name, new_add_call(name, role, (int64_t)ms));
+    if (limited_role_read(request, answer, role, &networks)) {
+        answer_change(request, answer, name, new_add_call(name, role, networks.text, (int64_t)ms));
+    }
 }
 
 /* --- removing --- */

@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
@@ -10,6 +11,7 @@
 #include "base/monotonic.h"
 #include "server/manage/admin/common/feature_level.h"
 #include "server/manage/admin/common/node_hosts.h"
+#include "server/manage/admin/common/permit.h"
 #include "storage/db/present.h"
 #include "storage/store_deferral.h"
 #include "storage/store_tokens.h"
@@ -455,6 +457,40 @@ static void explain_lost_partner(struct call *call, const struct admin_sources *
     }
 }
 
+static bool is_limited(const struct call *call)
+{
+    return call->networks.text[0] != '\0' && !call->is_own_password;
+}
+
+/* Returns whether the caller's role covers all commands that the task has prepared. */
+static bool is_permitted(const struct calls *c, struct call *call)
+{
+    const struct store *store = c->sources.store;
+    char why[PERMIT_WHY_MAX];
+    bool may = (unsigned)call->command.kind == COMMAND_POSITION_NONE ||
+               permit_command(store, &call->networks, &call->command, why);
+
+    for (unsigned i = 0; may && i < call->n_items; i++) {
+        may = !call->items[i].is_wanted ||
+              permit_command(store, &call->networks, &call->items[i].command, why);
+    }
+    if (!may) {
+        _Static_assert(sizeof call->detail == sizeof why, "the reason fits");
+        memcpy(call->detail, why, sizeof why);
+    }
+    return may;
+}
+
+/* Runs the task, and returns whether its commands are to be proposed. Those of a dry run are judged
+ * too, so that it is refused like the change. */
+static bool prepare(const struct calls *c, struct call *call)
+{
+    const bool is_wanted = call->task->prepare(call, &c->sources);
+
+    call->is_forbidden = is_limited(call) && !is_permitted(c, call);
+    return is_wanted && !call->is_forbidden;
+}
+
 /* Prepares and proposes the call. Finishes it at once without quorum, or if prepare() refuses. */
 static void propose(struct calls *c, struct call *call)
 {
@@ -466,7 +502,7 @@ static void propose(struct calls *c, struct call *call)
         call->result.outcome = OUTCOME_OVERLOADED;
         explain_lost_partner(call, &c->sources);
         finish(c, call);
-    } else if (!call->task->prepare(call, &c->sources)) {
+    } else if (!prepare(c, call)) {
         finish(c, call);
     } else if (call->kind == CALL_BULK) {
         sign_import(c, call);
@@ -499,6 +535,7 @@ static void on_confirmed(struct confirmation *confirmation, bool is_current)
     }
     call->is_confirming = false;
     call->is_unauthorized =
+        call->has_token &&
         !store_accepts_token(c->sources.store, bytes_of(call->token, sizeof call->token), now);
     if (is_current && !call->is_unauthorized) {
         change(c, call);
@@ -509,10 +546,11 @@ static void on_confirmed(struct confirmation *confirmation, bool is_current)
     finish(c, call);
 }
 
-/* Where apply cannot check the token, this node does, once it has all that was committed. */
+/* What apply does not check, this node does, once it has all that was committed: the networks of a
+ * limited role, and at some levels the token. */
 static void begin_change(struct calls *c, struct call *call)
 {
-    if (!call->has_token || is_token_in_log(c, call)) {
+    if (!is_limited(call) && (!call->has_token || is_token_in_log(c, call))) {
         change(c, call);
         return;
     }
@@ -529,7 +567,7 @@ static void run(struct calls *c, struct call *call)
         finish(c, call);
         break;
     case CALL_READ:
-        (void)call->task->prepare(call, &c->sources);
+        (void)prepare(c, call);
         finish(c, call);
         break;
     case CALL_DIGEST:

@@ -5,6 +5,7 @@
 #include <uv.h>
 
 #include "base/arena.h"
+#include "server/config/role_networks.h"
 #include "server/manage/admin/common/sources.h"
 
 /*
@@ -71,6 +72,8 @@ struct call {
     struct bytes import_file;     /* likewise; bulk_call() sets it, in the arena */
     bool has_token;               /* a cluster token permits the call; handler_call() sets it */
     uint8_t token[CLUSTER_TOKEN_HASH_SIZE];
+    struct role_networks networks; /* to which the caller is limited; handler_call() sets them */
+    bool is_own_password;          /* it changes nothing else, so every role may */
     struct command command;
     struct call_item *items; /* CALL_BULK; in the arena */
     unsigned n_items, n_unanswered;
@@ -98,6 +101,7 @@ struct call {
     uint64_t obstacle;            /* ID of the reservation that causes a refusal, or 0 */
     bool has_majority;
     bool is_unauthorized; /* the token had ended, for all of the call or some of its items */
+    bool is_forbidden;    /* it reaches beyond `networks`, so nothing was proposed; see `detail` */
     bool is_unchanged;    /* already in the desired state: nothing was proposed */
     unsigned n_lagging;   /* reachable nodes that did not confirm the entry in time */
     uint32_t lagging[MEMBERS_MAX];
@@ -106,7 +110,7 @@ struct call {
     struct call *next;
     struct proposal proposal;
     struct confirmation confirmation;
-    bool is_confirming;       /* waits for a quorum read before its token is checked */
+    bool is_confirming;       /* waits for a quorum read before its rights are checked */
     bool is_held;             /* deferred until replica_is_ready() */
     bool has_result;          /* the proposal has completed */
     unsigned n_polls;         /* since the proposal completed */

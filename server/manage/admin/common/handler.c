@@ -53,7 +53,8 @@ struct call *handler_call(
     /* Check the credentials again: parsing a long body, or waiting for the database, takes time.
      * In this order, a cluster token that has just been removed cannot pass for one of the file. */
     name_token(request, call_take);
-    if (!role_permits(credentials_role(&request->credentials), request->needed)) {
+    if (!role_permits(
+            credentials_rights(&request->credentials, &call_take->networks), request->needed)) {
         refuse_ended(answer);
         return call_free(call_take);
     }
@@ -73,6 +74,10 @@ struct call *handler_call(
     }
     if (call_take->is_unauthorized) {
         refuse_ended(answer);
+        return call_free(call_take);
+    }
+    if (call_take->is_forbidden) {
+        http_problem(answer, MHD_HTTP_FORBIDDEN, call_take->detail, NULL);
         return call_free(call_take);
     }
     return call_take;

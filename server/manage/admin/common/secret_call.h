@@ -6,6 +6,10 @@
 
 /* Reads and changes the cluster's secrets (storage/store_secrets.h) for the API's handlers. */
 
+/* The record of the identity provider. */
+#define PROVIDER_KIND "sign-in"
+#define PROVIDER_NAME "provider"
+
 /* Returns a call for handler_answer_change() that proposes a ChangeSecrets, still without items; or
  * NULL when out of memory. The caller may replace its task. */
 struct call *secret_call_new(void);

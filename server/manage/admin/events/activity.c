@@ -243,7 +243,8 @@ static json_t *names_in(const json_t *values)
                                         "label",           "comment",        "vendor",
                                         "network",         "account",        "token",
                                         "interface",       "former-name",    "former-label",
-                                        "former-hostname", "former-comment", "value" };
+                                        "former-hostname", "former-comment", "value",
+                                        "networks",        "former-networks" };
     json_t *names = json_array();
 
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {

@@ -8,7 +8,7 @@ struct inquiry {
     struct ip4 from;
 };
 
-static enum role ask_provider(void *data, const struct grant *grant, char **refresh_token)
+static enum role ask_provider(void *data, struct grant *grant, char **refresh_token)
 {
     const struct inquiry *inquiry = data;
     struct oidc_identity identity = { .refresh_token = *refresh_token };
@@ -19,6 +19,7 @@ static enum role ask_provider(void *data, const struct grant *grant, char **refr
         token_hash(identity.person.subject, subject) && token_hash_equal(subject, grant->subject);
 
     *refresh_token = identity.refresh_token;
+    grant->networks = identity.person.networks;
     return is_same ? identity.person.role : ROLE_NONE;
 }
 

@@ -366,6 +366,7 @@ void sessions_confirm(
 
     if (e != NULL && role != ROLE_NONE) {
         e->grant.role = role;
+        e->grant.networks = grant.networks;
         e->confirmed = now;
         e->refresh_token = token;
         e->is_confirming = false;
@@ -430,15 +431,25 @@ struct token_ref credentials_token(const struct credentials *credentials)
     return sessions_find(credentials, moment_now(), &grant) ? grant.token : credentials->token;
 }
 
-enum role credentials_role(const struct credentials *credentials)
+enum role credentials_rights(
+    const struct credentials *credentials, struct role_networks *ret_networks)
 {
-    struct grant grant;
+    struct grant grant = { .role = ROLE_NONE };
 
     if (credentials->is_local_reader) {
-        return ROLE_READ;
+        grant.role = ROLE_READ;
+    } else if (credentials->sessions == NULL) {
+        grant.role = tokens_rights(&credentials->token, &grant.networks);
+    } else {
+        (void)sessions_find(credentials, moment_now(), &grant);
     }
-    if (credentials->sessions == NULL) {
-        return tokens_role(&credentials->token);
-    }
-    return sessions_find(credentials, moment_now(), &grant) ? grant.role : ROLE_NONE;
+    *ret_networks = grant.networks;
+    return grant.role;
+}
+
+enum role credentials_role(const struct credentials *credentials)
+{
+    struct role_networks networks;
+
+    return credentials_rights(credentials, &networks);
 }

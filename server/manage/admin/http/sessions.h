@@ -43,6 +43,7 @@ struct moment moment_now(void);
 /* The role and identity that a link or a session confers. */
 struct grant {
     enum role role;
+    struct role_networks networks; /* to which it is limited */
     char author[SESSION_AUTHOR_MAX];
     char account[TOKEN_NAME_MAX + 1]; /* empty unless a password created it */
     struct token_ref token;           /* the token or account that created it; all zero if none */
@@ -124,9 +125,9 @@ struct credentials sessions_credentials(struct sessions *s, const char *secret, 
 bool sessions_find(
     const struct credentials *credentials, struct moment now, struct grant *ret_grant);
 
-/* Asks the provider about the person of @grant. Returns the present role, or ROLE_NONE. It may
- * replace the malloc()ed *@refresh_token. */
-typedef enum role session_confirmer(void *data, const struct grant *grant, char **refresh_token);
+/* Asks the provider about the person of @grant. Returns the present role, or ROLE_NONE, and updates
+ * grant->networks. It may replace the malloc()ed *@refresh_token. */
+typedef enum role session_confirmer(void *data, struct grant *grant, char **refresh_token);
 
 /* If the session of @credentials is due for a confirmation, gives it the role that @confirm
  * returns, or ends it. Other callers for that session wait meanwhile, as a refresh token may work
@@ -151,5 +152,9 @@ struct token_ref credentials_token(const struct credentials *credentials);
 
 /* Returns the current role of the token or session, or ROLE_NONE once it has ended. */
 enum role credentials_role(const struct credentials *credentials);
+
+/* The same, with the networks to which that role is limited. */
+enum role credentials_rights(
+    const struct credentials *credentials, struct role_networks *ret_networks);
 
 #endif

@@ -181,6 +181,7 @@ static int find_in_cluster(
     }
     ret_identity->role = (enum role)found.role;
     memcpy(ret_identity->name, found.name, sizeof ret_identity->name);
+    memcpy(ret_identity->networks.text, found.networks, sizeof found.networks);
     return 0;
 }
 
@@ -308,7 +309,7 @@ static int find(
     if (found == NULL) {
         return TOKENS_UNKNOWN;
     }
-    ret_identity->role = found->role;
+    *ret_identity = (struct token_identity){ .role = found->role };
     memcpy(ret_identity->name, found->name, sizeof ret_identity->name);
     return 0;
 }
@@ -366,11 +367,12 @@ struct token_ref tokens_ref(struct tokens *t, const char *authorization)
     return ref;
 }
 
-enum role tokens_role(const struct token_ref *ref)
+enum role tokens_rights(const struct token_ref *ref, struct role_networks *ret_networks)
 {
     struct tokens *t = ref->tokens;
-    struct token_identity identity;
+    struct token_identity identity = { .role = ROLE_NONE };
 
+    *ret_networks = identity.networks;
     if (t == NULL) {
         return ROLE_ADMIN;
     }
@@ -379,7 +381,15 @@ enum role tokens_role(const struct token_ref *ref)
     enum role role = find(t, ref->hash, &identity) == 0 ? identity.role : ROLE_NONE;
 
     (void)pthread_mutex_unlock(&t->lock);
+    *ret_networks = identity.networks;
     return role;
+}
+
+enum role tokens_role(const struct token_ref *ref)
+{
+    struct role_networks networks;
+
+    return tokens_rights(ref, &networks);
 }
 
 bool tokens_is_of_cluster(const struct token_ref *ref)

@@ -2,6 +2,7 @@
 #define SERVER_ADMIN_HTTP_TOKENS_H
 
 #include "base/ip4.h"
+#include "server/config/role_networks.h"
 #include "server/config/token_file.h"
 #include "storage/state/wall.h"
 #include "storage/store_tokens.h"
@@ -28,6 +29,7 @@ enum tokens_outcome {
 struct token_identity {
     enum role role;
     char name[TOKEN_NAME_MAX + 1];
+    struct role_networks networks;
 };
 
 struct password_queue;
@@ -74,6 +76,9 @@ struct token_ref tokens_ref(struct tokens *t, const char *authorization);
 /* Returns the token's current role: ROLE_NONE once it is removed or has expired, ROLE_ADMIN if
  * no token is required. */
 enum role tokens_role(const struct token_ref *ref);
+
+/* The same, with the networks to which that role is limited. */
+enum role tokens_rights(const struct token_ref *ref, struct role_networks *ret_networks);
 
 /* Returns whether the token is among the cluster tokens at this moment, expired or not. */
 bool tokens_is_of_cluster(const struct token_ref *ref);

@@ -7,6 +7,7 @@
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
 #include "server/dhcp/io/host.h"
+#include "server/manage/admin/common/limited_roles.h"
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/networks/link_forecast.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
@@ -18,8 +19,8 @@
 
 /*
  * The node warns if new settings lack the network of a link, leave a node without an address in its
- * network, have a virtual IP where no node is, name a node as DDNS server, or leave added
- * reservations unmatched or without a subnet.
+ * network, have a virtual IP where no node is, name a node as DDNS server, leave added
+ * reservations unmatched or without a subnet, or lack a network to which a role is limited.
  * `settings edit`, `apply` and `rollback`, `settings check`, the API and the dashboard all show the
  * warnings. Those that a change brings make it harmful, except that of the DDNS server.
  */
@@ -412,6 +413,30 @@ static bool check_reservations(struct review *r)
     return true;
 }
 
+/* --- limited roles --- */
+
+static bool check_roles(struct review *r)
+{
+    json_auto_t *by_network = limited_roles_by_network(r->request, r->answer);
+    const char *network = NULL;
+    json_t *holders = NULL;
+
+    json_object_foreach(by_network, network, holders)
+    {
+        if (!has_network(r->map, network)) {
+            add(r,
+                "role-without-network",
+                json_sprintf(
+                    "the settings have no network %s, to which these are limited: %s; they lose "
+                    "it, and would get a later network of this name; next step: keep the name, or "
+                    "give them other networks",
+                    network,
+                    json_string_value(holders)));
+        }
+    }
+    return by_network != NULL;
+}
+
 json_t *settings_warnings(
     const struct http_request *request,
     struct http_answer *answer,
@@ -430,7 +455,7 @@ json_t *settings_warnings(
         .request = request, .answer = answer, .map = map, .rows = rows, .warnings = json_array()
     };
 
-    if (!check_own_links(&r) || !check_nodes(&r) || !check_reservations(&r)) {
+    if (!check_own_links(&r) || !check_nodes(&r) || !check_reservations(&r) || !check_roles(&r)) {
         json_decref(r.warnings);
         r.warnings = NULL;
     }
@@ -465,10 +490,11 @@ bool settings_warnings_add_harms(
                           .known = f->kept,
                           .warnings = json_array() };
     bool is_good = check_own_links(&has) && check_nodes(&has) && check_reservations(&has) &&
-                   has.warnings != NULL;
+                   check_roles(&has) && has.warnings != NULL;
 
     if (is_good && json_array_size(has.warnings) > 0) {
-        is_good = check_own_links(&had) && check_nodes(&had) && had.warnings != NULL;
+        is_good =
+            check_own_links(&had) && check_nodes(&had) && check_roles(&had) && had.warnings != NULL;
     }
     for (size_t i = 0; is_good && i < json_array_size(has.warnings); i++) {
         const json_t *warning = json_array_get(has.warnings, i);

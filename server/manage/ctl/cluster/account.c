@@ -46,7 +46,14 @@ int ctl_account_add(const struct ctl_line *line)
         return ctl_fail(CTL_USAGE, "account add needs --role read, operate or admin");
     }
 
-    json_t *body = json_pack("{s:s, s:s}", "name", line->arguments[0], "role", role);
+    json_t *body = json_pack(
+        "{s:s, s:s, s:s*}",
+        "name",
+        line->arguments[0],
+        "role",
+        role,
+        "networks",
+        line->values[CTL_OPTION_NETWORKS]);
     int exit = send_password(line, &request, body, "added");
 
     json_decref(body);
@@ -66,7 +73,7 @@ int ctl_account_password(const struct ctl_line *line)
 
 static void cells(const json_t *row, json_t **ret_cells)
 {
-    static const char *const members[] = { "name", "role", "author", "put_at" };
+    static const char *const members[] = { "name", "role", "author", "put_at", "networks" };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(members); i++) {
         ret_cells[i] = json_string(member_text(row, members[i]));
@@ -75,7 +82,7 @@ static void cells(const json_t *row, json_t **ret_cells)
 
 int ctl_account_list(const struct ctl_line *line)
 {
-    static const char *const headings[] = { "NAME", "ROLE", "AUTHOR", "CHANGED" };
+    static const char *const headings[] = { "NAME", "ROLE", "AUTHOR", "CHANGED", "NETWORKS" };
     static const struct listing_kind kind = {
         .route = REQUEST(list_accounts),
         .member = "accounts",

@@ -54,6 +54,10 @@ static const char *read_certificate(const char *path, json_t **ret_value)
 /* Converts @text, and shortens @key to its name in the API. Returns NULL or an error. */
 static const char *read_value(char *key, const char *text, json_t **ret_value)
 {
+    if (strcmp(key, "also") == 0 || strcmp(key, "scopes") == 0 || strstr(key, "roles.") == key) {
+        *ret_value = list_of(text);
+        return NULL;
+    }
     if (strcmp(key, "password") == 0 || strcmp(key, "token") == 0 || strcmp(key, "secret") == 0) {
         return "every user of this host can see arguments; add -file to the key, and give a path, "
                "or - for standard input";
@@ -68,20 +72,17 @@ static const char *read_value(char *key, const char *text, json_t **ret_value)
     if (strcmp(key, "ca") == 0) {
         return read_certificate(text, ret_value);
     }
-
-    const bool is_list =
-        strcmp(key, "also") == 0 || strcmp(key, "scopes") == 0 || strstr(key, "roles.") == key;
-
-    *ret_value = is_list ? list_of(text) : json_string(text);
+    *ret_value = json_string(text);
     return NULL;
 }
 
-/* Sets @key, which may be "outer.inner", or removes it if @value_take is NULL. */
+/* Sets @key, which may be "outer.inner" or "outer.inner.any.name", or removes it if @value_take is
+ * NULL. */
 static bool put(json_t *keys, char *key, json_t *value_take)
 {
-    char *dot = strchr(key, '.');
+    char *dot = NULL;
 
-    if (dot != NULL) {
+    for (unsigned depth = 0; depth < 2 && (dot = strchr(key, '.')) != NULL; depth++) {
         *dot = '\0';
         if (!json_is_object(json_object_get(keys, key))) {
             (void)json_object_set_new(keys, key, json_object());
@@ -93,12 +94,22 @@ static bool put(json_t *keys, char *key, json_t *value_take)
     return value_take == NULL || json_object_set_new(keys, key, value_take) == 0;
 }
 
+/* The name of a group may have any character, even `=`, which that of a network cannot. */
+static size_t key_length(const char *argument)
+{
+    const char *last = strrchr(argument, '=');
+
+    return strstr(argument, "roles.operate-in.") == argument && last != NULL
+               ? (size_t)(last - argument)
+               : strspn(argument, "abcdefghijklmnopqrstuvwxyz0123456789-.");
+}
+
 int ctl_read_keys(const struct ctl_line *line, int first, json_t *keys)
 {
     for (int i = first; i < line->n_arguments; i++) {
         const char *argument = line->arguments[i];
-        const size_t n = strspn(argument, "abcdefghijklmnopqrstuvwxyz0123456789-.");
-        char key[64];
+        const size_t n = key_length(argument);
+        char key[512];
         json_t *value = NULL;
 
         if (n == 0 || n >= sizeof key || argument[n] != '=') {

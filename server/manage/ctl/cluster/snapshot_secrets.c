@@ -154,6 +154,17 @@ static json_t *text_of(struct bytes b)
     return json_string(printable(b, text, sizeof text));
 }
 
+static void add_role(json_t *item, const char *role, struct bytes networks)
+{
+    char text[ROLE_NETWORKS_MAX + 8];
+
+    (void)json_object_set_new(item, "role", text_of(bytes_of_text(role)));
+    if (networks.n > 0) {
+        (void)json_object_set_new(
+            item, "networks", json_string(printable(networks, text, sizeof text)));
+    }
+}
+
 static void add_item(void *data, const struct backup_item *item)
 {
     /* The record of a TSIG key is named by a hash, and shows the key's name. */
@@ -162,9 +173,11 @@ static void add_item(void *data, const struct backup_item *item)
     json_t *o = json_pack("{s:o, s:o}", "kind", text_of(item->kind), "name", name);
 
     if (item->token_role != 0) {
-        (void)json_object_set_new(o, "role", json_string(role_name((enum role)item->token_role)));
+        add_role(o, role_name((enum role)item->token_role), item->shown);
     } else if (bytes_equal(item->kind, bytes_of_text(ACCOUNT_KIND))) {
-        (void)json_object_set_new(o, "role", text_of(item->shown));
+        const struct account_role role = account_role_of(item->shown);
+
+        add_role(o, role.name, bytes_of_text(role.networks));
     }
     (void)json_array_append_new(data, o);
 }
@@ -231,9 +244,11 @@ void snapshot_secrets_print(const struct ctl_snapshot *s, bool is_restored)
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
         const char *role = member_text(item, "role");
+        const char *networks = member_text(item, "networks");
 
         (void)printf("  %s %s", member_text(item, "kind"), member_text(item, "name"));
-        (void)printf("%s%s\n", role[0] == '\0' ? "" : ", with the role ", role);
+        (void)printf("%s%s", role[0] == '\0' ? "" : ", with the role ", role);
+        (void)printf("%s%s\n", networks[0] == '\0' ? "" : " in ", networks);
     }
     json_decref(items);
 }

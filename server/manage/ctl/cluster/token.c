@@ -25,8 +25,8 @@
 static const char *cluster_option(const struct ctl_line *line)
 {
     static const enum ctl_option of_cluster[] = {
-        CTL_OPTION_CLUSTER, CTL_OPTION_FOR,        CTL_OPTION_SOCKET,
-        CTL_OPTION_NODE,    CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,
+        CTL_OPTION_CLUSTER,    CTL_OPTION_FOR, CTL_OPTION_SOCKET,   CTL_OPTION_NODE,
+        CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,  CTL_OPTION_NETWORKS,
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(of_cluster); i++) {

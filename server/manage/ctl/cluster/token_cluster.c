@@ -60,11 +60,13 @@ static void cells(const json_t *row, json_t **ret_cells)
     ret_cells[3] = json_string(end[0] == '\0' ? "never" : end);
     ret_cells[4] = json_string(member_text(row, "author"));
     ret_cells[5] = json_string(member_text(row, "put_at"));
+    ret_cells[6] = json_string(member_text(row, "networks"));
 }
 
 int ctl_cluster_token_list(const struct ctl_line *line)
 {
-    static const char *const headings[] = { "NAME", "ROLE", "STATE", "EXPIRES", "AUTHOR", "SINCE" };
+    static const char *const headings[] = { "NAME",   "ROLE",  "STATE",   "EXPIRES",
+                                            "AUTHOR", "SINCE", "NETWORKS" };
     static const struct listing_kind kind = {
         .route = REQUEST(list_tokens),
         .member = "tokens",

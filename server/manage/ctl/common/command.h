@@ -73,6 +73,7 @@ enum ctl_exit {
     X(CA, "ca", 0, "FILE", "certificate of --node, or of its CA")                                         \
     X(TOKENS, "tokens", 0, "FILE", "use this token file, and not the cluster's tokens")                   \
     X(ROLE, "role", 0, "ROLE", "read, operate or admin; for a token also prefix or metrics")              \
+    X(NETWORKS, "networks", 0, "NAME,...", "limit the role operate to these networks") \
     X(CLUSTER, "cluster", 0, NULL, "ignore the token file of this host")                                  \
     X(FOR, "for", 0, "DURATION", "how long a cluster token is valid, like 90d (default: for ever)")       \
     X(FOLLOW, "follow", 0, NULL, "also show new events as they happen")                                   \
