@@ -9,6 +9,7 @@
 enum memory_share {
     MEMORY_FOR_QUERY = 8,
     MEMORY_FOR_BACKLOG = 16,
+    MEMORY_FOR_PROBES = 16,
     MEMORY_FOR_REQUEST_BODY = 16,
     MEMORY_FOR_UNSENT_RESPONSES = 16,
     MEMORY_FOR_QUERY_RESULT = 32, /* it is copied several times on its way */

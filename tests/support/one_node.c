@@ -60,7 +60,7 @@ static bool start_probe(void *data, const struct arrival *arrival, struct probe 
     if (o->cannot_probe) {
         return false;
     }
-    require(o->n_probes < EXCHANGES_MAX);
+    require(o->n_probes < PROBES_MAX);
     o->probes[o->n_probes++] = p;
     return true;
 }
@@ -416,7 +416,7 @@ void one_node_confirm(struct one_node *o, bool is_current)
 
 void one_node_probed(struct one_node *o, const struct hardware *hardware)
 {
-    struct probe *asked[EXCHANGES_MAX];
+    struct probe *asked[PROBES_MAX];
     struct probe_result result = { .is_in_use = hardware != NULL, .was_cut = o->loses_link };
     unsigned n = o->n_probes;
 

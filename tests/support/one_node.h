@@ -45,7 +45,7 @@ struct one_node {
     bool loses_link;         /* the link goes down during a probe */
     bool filters_pings;      /* no relay answers a ping */
     unsigned n_probes;       /* waiting for one_node_probed() */
-    struct probe *probes[EXCHANGES_MAX];
+    struct probe *probes[PROBES_MAX];
 
     const struct prefix_table *reported; /* see renumber6_value() */
 

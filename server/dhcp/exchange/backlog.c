@@ -29,8 +29,6 @@ enum {
     LATE_MIN = 256,   /* so many late messages in a row: the node is behind */
     STEP = 256,       /* messages dequeued in one turn of the loop */
     STEP_BEHIND = 16, /* fewer while behind, lest the socket buffer overflow */
-    /* Dequeuing stops with so many exchanges waiting; the remaining slots are for renewals. */
-    KNOWN_MAX = (EXCHANGES_MAX + UNKNOWN_WAITING_MAX) / 2,
 };
 
 struct backlog {
@@ -105,23 +103,24 @@ static bool is_of_known(enum backlog_queue queue)
     return queue < BACKLOG_UNKNOWN_REQUEST;
 }
 
-static bool is_below_limit(unsigned n, unsigned n_unknown, enum backlog_queue queue)
+/* Returns whether @t has a slot for a message of @queue, after those in @ahead have got theirs.
+ * The last eighth of the slots is for renewals, which are never queued. */
+static bool has_slot(
+    const struct waiting_table *t, const struct waiting_table *ahead, enum backlog_queue queue)
 {
-    return n < KNOWN_MAX && (is_of_known(queue) || n_unknown < UNKNOWN_WAITING_MAX);
+    const unsigned n = t->n + (ahead == NULL ? 0 : ahead->n);
+    const unsigned n_unknown = t->n_unknown + (ahead == NULL ? 0 : ahead->n_unknown);
+
+    return n < t->max / 8 * 7 && (is_of_known(queue) || n_unknown < waiting_unknown_max(t));
 }
 
 static bool has_capacity(const struct exchanges *x, enum backlog_queue queue)
 {
-    unsigned n = x->claiming->n;
-    unsigned n_unknown = x->claiming->n_unknown;
+    const bool is_discover = queue == BACKLOG_KNOWN_DISCOVER || queue == BACKLOG_UNKNOWN_DISCOVER;
 
     /* A DISCOVER goes on from its claim to its probe, and must find a slot there. */
-    if (queue == BACKLOG_KNOWN_DISCOVER || queue == BACKLOG_UNKNOWN_DISCOVER) {
-        n += x->probing->n;
-        n_unknown += x->probing->n_unknown;
-    }
-    return is_below_limit(x->waiting->n, x->waiting->n_unknown, queue) &&
-           is_below_limit(n, n_unknown, queue);
+    return has_slot(x->waiting, NULL, queue) && has_slot(x->claiming, NULL, queue) &&
+           (!is_discover || has_slot(x->probing, x->claiming, queue));
 }
 
 bool exchanges_have_backlog(const struct exchanges *x)

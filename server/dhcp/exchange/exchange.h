@@ -93,13 +93,14 @@ enum {
     REFUSED_MAX = 65536,        /* unknown clients recently refused by a rate limit */
     ADMITTED_MAX = 65536,       /* unknown clients admitted within OFFERS_LIFE_MS */
     EXCHANGES_MAX = 1920,       /* exchanges waiting for the log; more are dropped */
-    UNKNOWN_WAITING_MAX = 1440, /* of these, for unknown clients; the rest is for renewals */
+    UNKNOWN_WAITING_MAX = 1440, /* of these, for unknown clients: waiting_unknown_max() */
     EXCHANGE_TIMEOUT_MS = 3000,
     BACKLOG_BYTES_MAX = 64 << 20, /* of queued messages: about 150 000 of them */
     BACKLOG_MS = 10000,           /* a queued message is dropped at this age */
     BACKLOG_LONG = 1024,          /* with so many queued, peers' clients are only counted */
     CLAIMED_MAX = 65536,          /* addresses claimed by any node within OFFERS_LIFE_MS */
     PROBE_WAIT_MS = 200,
+    PROBES_MAX = 16384,   /* see exchanges_probes_max() */
     PROBES6_MAX = 48,     /* running probes for DHCPv6; further clients have to retransmit */
     QUARANTINES_MAX = 64, /* Quarantine commands waiting for the log */
 };
@@ -128,6 +129,9 @@ int exchanges_new(
     const struct proposer_ops *proposer,
     const struct exchange_ops *ops);
 struct exchanges *exchanges_free(struct exchanges *x);
+
+/* Returns how many exchanges of DHCPv4 may wait for a probe: PROBES_MAX, or what fits the host. */
+unsigned exchanges_probes_max(void);
 
 /* Returns whether clients go unanswered again and again, because the log has no result in time. */
 bool exchanges_are_timing_out(const struct exchanges *x);

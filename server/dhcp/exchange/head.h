@@ -136,11 +136,12 @@ struct waiting {
 
 struct waiting_table {
     unsigned n, n_unknown, n_copies;
+    unsigned max;                /* the number of slots */
     uint64_t growth[ROOM_KINDS]; /* of all */
     uint64_t seed;
     struct waiting *free;
     struct waiting *buckets[EXCHANGE_BUCKETS];
-    struct waiting at[EXCHANGES_MAX]; /* pages are touched only as slots are used */
+    struct waiting at[]; /* pages are touched only as slots are used */
 };
 
 /* A pending Quarantine command for an address that a probe found in use. */
@@ -194,7 +195,7 @@ struct exchanges {
 
 /* ---- waiting.c */
 
-int waiting_table_new(struct waiting_table **ret_table, uint64_t seed);
+int waiting_table_new(struct waiting_table **ret_table, unsigned max, uint64_t seed);
 struct waiting_table *waiting_table_free(struct waiting_table *table);
 
 /* Returns the exchange in @t with the same client and verdict as @h, or NULL. */
@@ -203,8 +204,14 @@ struct waiting *waiting_find(const struct waiting_table *t, const struct exchang
 /* Returns the next match of waiting_find() after @w, or NULL. */
 struct waiting *waiting_next(const struct waiting *w, const struct exchange_head *h);
 
-/* Takes a slot and copies the message of @h into it. Returns NULL if EXCHANGES_MAX are waiting, if
- * the client is unknown and UNKNOWN_WAITING_MAX such clients are, or if memory is short. */
+/* Returns how many slots of @t unknown clients may have. A quarter is kept for known ones. */
+static inline unsigned waiting_unknown_max(const struct waiting_table *t)
+{
+    return t->max / 4 * 3;
+}
+
+/* Takes a slot and copies the message of @h into it. Returns NULL if there is none for such a
+ * client, or if memory is short. */
 struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_head *h);
 
 /* Replaces the stored message with the retransmission @h, so that the reply answers that one. */

@@ -4,13 +4,34 @@
 #include "base/check.h"
 #include "base/err.h"
 #include "base/hash.h"
+#include "base/memory.h"
 #include "base/own.h"
 #include "server/dhcp/exchange/head.h"
 #include "storage/store_holds.h"
 
 /* A hash table of suspended exchanges, keyed by client and verdict, with a fixed pool of slots. */
 
-DEFINE_SEEDED_BLOCK(waiting_table);
+int waiting_table_new(struct waiting_table **ret_table, unsigned max, uint64_t seed)
+{
+    struct waiting_table *t = calloc(1, sizeof *t + max * sizeof *t->at);
+
+    if (t == NULL) {
+        return ERR_NOMEM;
+    }
+    t->max = max;
+    t->seed = seed;
+    *ret_table = t;
+    return 0;
+}
+
+DEFINE_BLOCK_FREE(waiting_table);
+
+unsigned exchanges_probes_max(void)
+{
+    const unsigned size = sizeof(struct waiting);
+
+    return memory_limit(PROBES_MAX * size, MEMORY_FOR_PROBES) / size;
+}
 
 static uint64_t hash_of(const struct waiting_table *t, const struct exchange_head *h)
 {
@@ -53,7 +74,7 @@ static struct waiting *take_slot(struct waiting_table *t)
 
     if (w != NULL) {
         t->free = w->next;
-    } else if (t->n < EXCHANGES_MAX) {
+    } else if (t->n < t->max) {
         w = &t->at[t->n]; /* the free list is empty: all slots before this one are taken */
     }
     return w;
@@ -72,7 +93,7 @@ struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_hea
     bool is_long = h->datagram.n > EXCHANGE_DATAGRAM_MAX;
     uint8_t *buffer = is_long ? malloc(h->datagram.n) : NULL;
     bool is_shut =
-        (is_long && buffer == NULL) || (is_unknown && t->n_unknown >= UNKNOWN_WAITING_MAX);
+        (is_long && buffer == NULL) || (is_unknown && t->n_unknown >= waiting_unknown_max(t));
     struct waiting *w = is_shut ? NULL : take_slot(t);
 
     if (w == NULL) {

@@ -40,7 +40,7 @@
 enum {
     READS_PER_TURN = 64,
     PACKET_MAX = 256,
-    BUCKETS = 2048,
+    BUCKETS = 8192,
     SOCKET_BUFFER = 2 << 20, /* for the packets of a few thousand probes that begin at once */
 };
 

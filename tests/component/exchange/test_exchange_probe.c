@@ -305,30 +305,29 @@ TEST(rule_42_among_many_addresses_set_by_hand_a_free_one_is_found)
 
 TEST(rule_42_in_a_rush_each_client_waits_for_its_probe)
 {
-    enum { N = UNKNOWN_WAITING_MAX + 100 };
-
+    const unsigned at_once = exchanges_probes_max() / 4 * 3, n = at_once + 100;
     const struct ip4 known = lan_address(1, 10);
 
-    node.lan.subnets[0].prefix = (struct ip4_prefix){ lan_address(0, 0), 20 };
+    node.lan.subnets[0].prefix = (struct ip4_prefix){ lan_address(0, 0), 18 };
     node.lan.networks[0].n_subnets = 1;
-    node.lan.pools[0].range = (struct ip4_range){ lan_address(1, 20), lan_address(9, 200) };
+    node.lan.pools[0].range = (struct ip4_range){ lan_address(1, 20), lan_address(62, 200) };
     assert_int_equal(one_node_apply_settings(&node), 0);
-    for (uint32_t i = 0; i < N; i++) {
+    for (uint32_t i = 0; i < n; i++) {
         const struct client_message msg = { .type = MESSAGE_DISCOVER,
                                             .client = (uint8_t)(2 + i % 100),
                                             .client_id = bytes_of(&i, sizeof i) };
 
         assert_int_equal(client_send(&node, msg), 0);
     }
-    assert_int_equal(node.n_probes, UNKNOWN_WAITING_MAX);
+    assert_int_equal(node.n_probes, at_once);
     (void)client_send(&node, client_selecting(0xaa, known, id1)); /* needs no probe */
     one_node_commit(&node);
     client_assert_reply(&node, MESSAGE_ACK, known);
     one_node_probed(&node, NULL);
     exchanges_catch_up(node.exchanges);
     one_node_probed(&node, NULL);
-    assert_int_equal(count_of(REASON_OFFERED), N);
-    assert_int_equal(counters()->probes_clear, N);
+    assert_int_equal(count_of(REASON_OFFERED), n);
+    assert_int_equal(counters()->probes_clear, n);
 }
 
 TEST(a_network_that_cannot_be_asked_is_no_reason_for_silence)

@@ -36,7 +36,7 @@ int exchanges6_new(struct exchanges6 **ret_v6, uint64_t seed)
     if (v6 == NULL || client_table_new(&v6->advertised, memory_records(OBSERVED_MAX), seed) != 0 ||
         client_table_new(&v6->reported, REPORTED6_MAX, seed) != 0 ||
         client_table_new(&v6->lost, LOST6_MAX, seed) != 0 ||
-        waiting_table_new(&v6->probing, seed) != 0) {
+        waiting_table_new(&v6->probing, EXCHANGES_MAX, seed) != 0) {
         exchanges6_free(v6);
         return ERR_NOMEM;
     }
