@@ -79,10 +79,9 @@ const char *dnsmasq_own_address(const struct dnsmasq_import *in, const struct pl
 /* Returns true if the option is set in the class of a tag that a range of @subnet sets. */
 static bool has_by_tag(struct dnsmasq_import *in, const struct plan_subnet *subnet, uint16_t code)
 {
-    for (const struct dnsmasq_pool *pool = in->pools; pool != NULL; pool = pool->next) {
-        const char *name = pool->subnet != subnet || pool->tag == NULL
-                               ? NULL
-                               : plan_class_name(in->plan, pool->tag);
+    for (const struct dnsmasq_pool *pool = subnet->ranges; pool != NULL;
+         pool = pool->next_in_subnet) {
+        const char *name = pool->tag == NULL ? NULL : plan_class_name(in->plan, pool->tag);
 
         for (const struct plan_class *c = in->plan->classes; name != NULL && c != NULL;
              c = c->next) {
@@ -95,18 +94,14 @@ static bool has_by_tag(struct dnsmasq_import *in, const struct plan_subnet *subn
 }
 
 /* Returns true if every range of @subnet sets the option itself. */
-static bool has_by_range(
-    const struct dnsmasq_import *in, const struct plan_subnet *subnet, uint16_t code)
+static bool has_by_range(const struct plan_subnet *subnet, uint16_t code)
 {
-    bool has_ranges = false;
+    const struct dnsmasq_pool *range = subnet->ranges;
 
-    for (const struct dnsmasq_pool *range = in->pools; range != NULL; range = range->next) {
-        if (range->subnet == subnet && plan_option_of(range->scope, code) == NULL) {
-            return false;
-        }
-        has_ranges = has_ranges || range->subnet == subnet;
+    while (range != NULL && plan_option_of(range->scope, code) != NULL) {
+        range = range->next_in_subnet;
     }
-    return has_ranges;
+    return subnet->ranges != NULL && range == NULL;
 }
 
 /* Sets option @code to dnsmasq's own address, its default, unless the file sets the option. Returns
@@ -123,7 +118,7 @@ static bool fill_in(struct dnsmasq_import *in, struct plan_subnet *subnet, uint1
 
     if (plan_option_of(&in->plan->global, code) != NULL ||
         plan_option_of(&subnet->scope, code) != NULL || has_by_tag(in, subnet, code) ||
-        has_by_range(in, subnet, code)) {
+        has_by_range(subnet, code)) {
         return false;
     }
     *(code == OPTION_ROUTERS ? &in->plan->gave_own_router : &in->plan->gave_own_dns) = true;

@@ -31,16 +31,6 @@ bool dnsmasq_is_only_interface(const struct dnsmasq_import *in, const char *tag)
     return is_it && n == 1;
 }
 
-static bool is_tag_of_range(const struct dnsmasq_import *in, const char *tag)
-{
-    const struct dnsmasq_pool *p = in->pools;
-
-    while (p != NULL && (p->tag == NULL || strcmp(p->tag, tag) != 0)) {
-        p = p->next;
-    }
-    return p != NULL;
-}
-
 /* A router option for an interface tag reveals the interface's subnet. The ranges there are then
  * treated as if they set the tag. */
 static void tag_by_interface(struct dnsmasq_import *in, const struct dnsmasq_line *l)
@@ -54,12 +44,13 @@ static void tag_by_interface(struct dnsmasq_import *in, const struct dnsmasq_lin
         (strcmp(items[0].text, "3") == 0 || strcmp(items[0].text, "option:router") == 0);
 
     if (is_router && dnsmasq_is_interface(in, needs.tags[0]) &&
-        !is_tag_of_range(in, needs.tags[0]) && ip4_parse(items[1].text, &router)) {
+        dnsmasq_ranges_of_tag(in, needs.tags[0]) == NULL && ip4_parse(items[1].text, &router)) {
         subnet = plan_subnet_of(in->plan, router);
     }
-    for (struct dnsmasq_pool *p = in->pools; p != NULL && subnet != NULL; p = p->next) {
-        if (p->subnet == subnet && p->tag == NULL) {
-            p->tag = needs.tags[0];
+    for (struct dnsmasq_pool *p = subnet == NULL ? NULL : subnet->ranges; p != NULL;
+         p = p->next_in_subnet) {
+        if (p->tag == NULL) {
+            dnsmasq_tag_range(in, p, needs.tags[0]);
         }
     }
 }

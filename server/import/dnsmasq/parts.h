@@ -50,7 +50,7 @@ enum dnsmasq_tag {
 };
 
 struct dnsmasq_pool {
-    struct dnsmasq_pool *next;
+    struct dnsmasq_pool *next, *next_in_subnet, *next_of_tag; /* each in the order of the file */
     unsigned line;
     struct plan_network *network;
     struct plan_subnet *subnet;
@@ -92,6 +92,7 @@ struct dnsmasq_import {
     struct name_index keys; /* the first line of each key */
     unsigned n_nested_ifs;  /* tag-if lines that were expanded within others */
     struct dnsmasq_pool *pools;
+    struct name_index pools_by_tag; /* the first range that sets each tag */
     struct dnsmasq_range6 *ranges6;
     struct name_index networks6;        /* by prefix, and by interface or tag */
     struct name_index sources;          /* the first source of each tag */
@@ -105,6 +106,12 @@ struct dnsmasq_import {
     bool has_no_dns; /* port=0 */
     bool has_no_ids; /* dhcp-ignore-clid */
 };
+
+/* Returns the first range that sets @tag, or NULL. */
+struct dnsmasq_pool *dnsmasq_ranges_of_tag(const struct dnsmasq_import *in, const char *tag);
+
+/* Makes @range, which has no tag, set @tag. */
+void dnsmasq_tag_range(struct dnsmasq_import *in, struct dnsmasq_pool *range, const char *tag);
 
 /* Returns the first line with @key, or NULL. The others are linked by `same`. */
 const struct dnsmasq_line *dnsmasq_lines(const struct dnsmasq_import *in, const char *key);

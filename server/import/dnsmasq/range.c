@@ -103,11 +103,9 @@ static struct plan_subnet *subnet_of(
     char address[IP4_TEXT_MAX];
     const char *by_address = NULL;
 
-    for (struct dnsmasq_pool *p = in->pools; p != NULL && subnet != NULL; p = p->next) {
-        if (p->subnet == subnet) {
-            *ret_network = p->network;
-            return subnet;
-        }
+    if (subnet != NULL && subnet->ranges != NULL) {
+        *ret_network = subnet->ranges->network;
+        return subnet;
     }
 
     const struct ip4_prefix prefix =
@@ -128,26 +126,56 @@ static struct plan_subnet *subnet_of(
     return subnet;
 }
 
+struct dnsmasq_pool *dnsmasq_ranges_of_tag(const struct dnsmasq_import *in, const char *tag)
+{
+    return name_index_find(&in->pools_by_tag, tag);
+}
+
+void dnsmasq_tag_range(struct dnsmasq_import *in, struct dnsmasq_pool *range, const char *tag)
+{
+    struct dnsmasq_pool *first = dnsmasq_ranges_of_tag(in, tag), **at = &first;
+
+    while (*at != NULL && (*at)->line < range->line) {
+        at = &(*at)->next_of_tag;
+    }
+    range->tag = tag;
+    range->next_of_tag = *at;
+    *at = range;
+    name_index_put(&in->pools_by_tag, &in->plan->arena, tag, first);
+}
+
+static void link_range(struct dnsmasq_import *in, struct dnsmasq_pool *range)
+{
+    struct dnsmasq_pool **at = &in->pools, **in_subnet = &range->subnet->ranges;
+
+    while (*at != NULL && (*at)->line < range->line) {
+        at = &(*at)->next;
+    }
+    range->next = *at;
+    *at = range;
+    while (*in_subnet != NULL && (*in_subnet)->line < range->line) {
+        in_subnet = &(*in_subnet)->next_in_subnet;
+    }
+    range->next_in_subnet = *in_subnet;
+    *in_subnet = range;
+    if (range->tag != NULL) {
+        dnsmasq_tag_range(in, range, range->tag);
+    }
+}
+
 static void remember(struct dnsmasq_import *in, const struct dnsmasq_pool *made, const char *time)
 {
-    struct dnsmasq_pool **at = &in->pools;
+    struct dnsmasq_pool *range = arena_array(&in->plan->arena, 1, sizeof *range);
     struct plan_scope *outer = &made->subnet->scope;
     struct plan_scope *own =
         made->pool == NULL ? arena_array(&in->plan->arena, 1, sizeof *own) : &made->pool->scope;
 
-    while (*at != NULL && (*at)->line < made->line) {
-        at = &(*at)->next;
-    }
-
-    struct dnsmasq_pool *next = *at;
-
-    *at = own == NULL ? NULL : arena_array(&in->plan->arena, 1, sizeof **at);
-    if (*at == NULL) {
+    if (range == NULL || own == NULL) {
         return;
     }
-    **at = *made;
-    (*at)->next = next;
-    (*at)->scope = own;
+    *range = *made;
+    range->scope = own;
+    link_range(in, range);
     if (outer->lease_time == NULL) {
         outer->lease_time = outer->max_lease_time = time;
     } else if (strcmp(outer->lease_time, time) != 0) {
@@ -310,11 +338,11 @@ static bool is_open(const struct dnsmasq_pool *range)
  * NULL. */
 static const struct dnsmasq_pool *next_open(const struct dnsmasq_pool *first)
 {
-    const struct dnsmasq_pool *range = first->next;
+    const struct dnsmasq_pool *range = first->next_in_subnet;
 
-    while (range != NULL && (range->subnet != first->subnet || !is_open(range) ||
-                             (plan_is_empty(range->scope) && plan_is_empty(first->scope)))) {
-        range = range->next;
+    while (range != NULL &&
+           (!is_open(range) || (plan_is_empty(range->scope) && plan_is_empty(first->scope)))) {
+        range = range->next_in_subnet;
     }
     return range;
 }

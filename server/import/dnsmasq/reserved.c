@@ -45,14 +45,14 @@ static void add_ranges(
     bool (*is_meant)(const struct dnsmasq_pool *range, struct ip4 address),
     struct ranges *found)
 {
-    for (const struct dnsmasq_pool *range = in->pools; range != NULL; range = range->next) {
+    for (const struct dnsmasq_pool *range = subnet->ranges; range != NULL;
+         range = range->next_in_subnet) {
         const struct dnsmasq_pool *last = found->n == 0 ? NULL : found->at[found->n - 1];
 
         if (found->lost != NULL || (last != NULL && fit_of(in, last, r) == FIT_ALWAYS)) {
             return;
         }
-        if (range->subnet != subnet || !is_meant(range, r->address) ||
-            fit_of(in, range, r) == FIT_NEVER) {
+        if (!is_meant(range, r->address) || fit_of(in, range, r) == FIT_NEVER) {
             continue;
         }
         if (found->n < RANGES_MAX) {

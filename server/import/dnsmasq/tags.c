@@ -27,25 +27,23 @@ static bool sets(const struct dnsmasq_pool *pool, const char *tag)
 
 static bool is_of_range(const struct dnsmasq_import *in, const char *tag)
 {
-    const struct dnsmasq_pool *pool = in->pools;
-
-    while (pool != NULL && !sets(pool, tag)) {
-        pool = pool->next;
-    }
-    return pool != NULL;
+    return dnsmasq_ranges_of_tag(in, tag) != NULL;
 }
 
-/* Returns true if all ranges of @subnet, or of @network if that is NULL, set the tag. */
-static bool is_of_all(
-    const struct dnsmasq_import *in,
-    const struct plan_network *network,
-    const struct plan_subnet *subnet,
-    const char *tag)
+static bool is_of_whole_subnet(const struct plan_subnet *subnet, const char *tag)
 {
-    for (const struct dnsmasq_pool *pool = in->pools; pool != NULL; pool = pool->next) {
-        bool is_here = subnet == NULL ? pool->network == network : pool->subnet == subnet;
+    const struct dnsmasq_pool *pool = subnet->ranges;
 
-        if (is_here && !sets(pool, tag)) {
+    while (pool != NULL && sets(pool, tag)) {
+        pool = pool->next_in_subnet;
+    }
+    return pool == NULL;
+}
+
+static bool is_of_whole_network(const struct plan_network *network, const char *tag)
+{
+    for (const struct plan_subnet *s = network->subnets; s != NULL; s = s->next) {
+        if (!is_of_whole_subnet(s, tag)) {
             return false;
         }
     }
@@ -82,12 +80,13 @@ static enum dnsmasq_tag add_networks(
     const struct plan_network *last = NULL;
     enum dnsmasq_tag state = DNSMASQ_TAG_EXPRESSIBLE;
 
-    for (const struct dnsmasq_pool *pool = in->pools; pool != NULL; pool = pool->next) {
-        if (!sets(pool, tag) || pool->network == last) {
+    for (const struct dnsmasq_pool *pool = dnsmasq_ranges_of_tag(in, tag); pool != NULL;
+         pool = pool->next_of_tag) {
+        if (pool->network == last) {
             continue;
         }
         last = pool->network;
-        if (!is_of_all(in, last, NULL, tag) ||
+        if (!is_of_whole_network(last, tag) ||
             add_alternative(alternatives, n, match_network(in->plan, last)) !=
                 DNSMASQ_TAG_EXPRESSIBLE) {
             state = DNSMASQ_TAG_INEXPRESSIBLE;
@@ -349,19 +348,17 @@ static struct dnsmasq_targets one_target(struct dnsmasq_import *in, struct plan_
 static struct dnsmasq_targets range_targets(struct dnsmasq_import *in, const char *tag)
 {
     struct dnsmasq_targets targets = { .n = 0 };
+    struct dnsmasq_pool *first = dnsmasq_ranges_of_tag(in, tag);
     unsigned n = 0;
 
-    for (const struct dnsmasq_pool *pool = in->pools; pool != NULL; pool = pool->next) {
-        n += sets(pool, tag);
+    for (const struct dnsmasq_pool *pool = first; pool != NULL; pool = pool->next_of_tag) {
+        n++;
     }
     targets.at = arena_array(&in->plan->arena, n, sizeof *targets.at);
-    for (struct dnsmasq_pool *pool = targets.at == NULL ? NULL : in->pools; pool != NULL;
-         pool = pool->next) {
-        if (sets(pool, tag)) {
-            bool is_whole = is_of_all(in, NULL, pool->subnet, tag);
-
-            add_target(&targets, is_whole ? &pool->subnet->scope : pool->scope);
-        }
+    for (struct dnsmasq_pool *pool = targets.at == NULL ? NULL : first; pool != NULL;
+         pool = pool->next_of_tag) {
+        add_target(
+            &targets, is_of_whole_subnet(pool->subnet, tag) ? &pool->subnet->scope : pool->scope);
     }
     return targets;
 }

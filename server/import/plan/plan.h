@@ -176,6 +176,7 @@ struct plan_subnet {
     struct plan_pool *pools, *last_pool;
     struct plan_reservation *reservations;
     const struct plan_network *network;
+    struct dnsmasq_pool *ranges;              /* dnsmasq: its first range; or NULL */
     struct plan_subnet *same;                 /* same prefix in another network; or NULL */
     unsigned n_excluded;                      /* reserved or ceded parts cut out of its pools */
     const struct plan_dns_config *dns_config; /* NULL: its clients had no DNS names */
