@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/err.h"
-#include "base/memory.h"
 #include "base/own.h"
 #include "base/utf8.h"
 #include "proto/command.h"
@@ -12,6 +11,7 @@
 #include "server/import/rsc/parts.h"
 #include "server/import/text/lease.h"
 #include "server/services/json/bounded.h"
+#include "server/services/json/items.h"
 
 /*
  * Reads leases in JSON: the response of RouterOS to GET /rest/ip/dhcp-server/lease, in which all
@@ -293,9 +293,10 @@ static bool read_own6(
 
 static void take_own(struct json_leases *in, const json_t *entry)
 {
-    struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
+    struct plan_lease l = { .is_released = false };
     struct bytes state = field(entry, "state");
-    json_int_t hw_type = json_integer_value(json_object_get(entry, "hw_type"));
+    const json_t *type = json_object_get(entry, "hw_type");
+    json_int_t hw_type = type == NULL ? HARDWARE_ETHERNET : json_integer_value(type);
     struct plan_lease6 v6 = { .iaid = 0 };
     bool is_ipv6 =
         json_object_get(entry, "iaid") != NULL && !json_is_null(json_object_get(entry, "iaid"));
@@ -355,39 +356,49 @@ static struct bytes decoded(struct json_leases *in, struct bytes text)
     return writer_done(&all);
 }
 
+/* Notes the @error in @entry, which is a part of @text. */
+static void note_syntax(
+    struct json_leases *in, struct bytes text, struct bytes entry, const json_error_t *error)
+{
+    const size_t at = (size_t)(entry.at - text.at) + (size_t)error->position;
+    unsigned line = 1;
+
+    for (size_t i = 0; i < at; i++) {
+        line += text.at[i] == '\n';
+    }
+    plan_note(
+        in->plan,
+        PLAN_PROBLEM,
+        line,
+        "expected a JSON array of leases: %s in column %zu",
+        plan_printable(in->plan, bytes_of_text(error->text)),
+        utf8_column(text, at) - (error->position > 0));
+}
+
 static int read_list(
     struct json_leases *in,
     struct bytes text,
     void (*take)(struct json_leases *in, const json_t *entry))
 {
-    json_error_t error;
+    struct bytes entries = bytes_of(NULL, 0), one;
 
     text = utf8_is_valid(text) ? text : decoded(in, text);
-
-    /* Some clients end their host name with a NUL. */
-    json_t *root = bounded_load(text, JSON_ALLOW_NUL, memory_size() / 2, &error);
-    size_t i = 0;
-    json_t *entry = NULL;
-
-    if (root == NULL && error.line == 0) {
-        plan_note(in->plan, PLAN_PROBLEM, 0, "it has %s: split it", error.text);
-    } else if (root == NULL) {
-        plan_note(
-            in->plan,
-            PLAN_PROBLEM,
-            error.line > 0 ? (unsigned)error.line : 0,
-            "expected a JSON array of leases: %s in column %d",
-            plan_printable(in->plan, bytes_of_text(error.text)),
-            error.column);
-    } else if (!json_is_array(root)) {
-        plan_note(in->plan, PLAN_PROBLEM, 0, "expected a JSON array of leases");
+    if (!items_open(text, '[', &entries)) {
+        plan_note(in->plan, PLAN_PROBLEM, 0, "expected a JSON array of leases, from [ to ]");
     }
-    json_array_foreach(root, i, entry)
-    {
-        in->number = i + 1;
+    while (items_next(&entries, &one)) {
+        json_error_t error;
+        /* Some clients end their host name with a NUL. */
+        json_t *entry = bounded_load(one, JSON_ALLOW_NUL, BOUNDED_MESSAGE, &error);
+
+        if (entry == NULL) {
+            note_syntax(in, text, one, &error);
+            break;
+        }
+        in->number++;
         take(in, entry);
+        json_decref(entry);
     }
-    json_decref(root);
     plan_finalize_leases(in->plan);
     return plan_is_exhausted(in->plan) ? ERR_NOMEM : 0;
 }

@@ -370,6 +370,16 @@ TEST(what_leasehold_lists_as_json_is_read_again)
     assert_int_equal(plan->n_notes[PLAN_LEFT_OUT], 1);
 }
 
+TEST(a_lease_in_json_is_of_ethernet_unless_it_says_otherwise)
+{
+    read_file(
+        "json",
+        " [ {\"address\":\"10.0.0.5\",\"hw_address\":\"02:00:00:00:00:05\",\"started_at_ms\":0,"
+        "\"expires_at_ms\":null,\"other\":[\"],\\\"{\",{\"a\":1,\"b\":2}]} ]\r\n");
+    assert_int_equal(plan->n_leases, 1);
+    assert_int_equal(plan->leases->hw_type, 1);
+}
+
 TEST(the_leases_of_windows_stand_in_its_export)
 {
 #define WINDOWS(leases)                                                                         \
@@ -435,6 +445,8 @@ TEST(an_error_is_named_by_its_line_and_its_field)
         { "dnsmasq", "0 02:01 10.0.0.1 my pc *", 1, "the client id is \"pc\"" },
         { "dnsmasq", "0 x 2001:db8::1 a 00:03:01", 1, "the IAID is" },
         { "json", "[\n {\"a\": 1,}]", 2, "column 10" },
+        { "json", "[{\"address\": \"10.0.0.1\", \"host", 0, "from [ to ]" },
+        { "json", "[\n,]", 2, "column 1" },
         { "json", "[{\"address\": \"10.0.0.1\", \"started_at_ms\": 1.5}]", 0, "started_at_ms is \"1.5\"" },
         { "json", "[{\"address\": \"10.0.0.1\", \"hw_address\": \"z\"}]", 0, "hw_address is \"z\"" },
         { "json", "[{\"address\": \"10.0.0.1\", \"state\": \"Bound\"}]", 0, "state is \"Bound\"" },
@@ -495,6 +507,8 @@ int main(void)
         cmocka_unit_test_teardown(the_leases_of_dnsmasq_are_read_up_to_those_of_ipv6, tear_down),
         cmocka_unit_test_teardown(the_dynamic_leases_of_routeros_count_from_now, tear_down),
         cmocka_unit_test_teardown(what_leasehold_lists_as_json_is_read_again, tear_down),
+        cmocka_unit_test_teardown(
+            a_lease_in_json_is_of_ethernet_unless_it_says_otherwise, tear_down),
         cmocka_unit_test_teardown(the_leases_of_windows_stand_in_its_export, tear_down),
         cmocka_unit_test_teardown(
             a_static_lease_of_routeros_keeps_the_address_that_it_has_from_a_pool, tear_down),

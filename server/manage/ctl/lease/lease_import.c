@@ -24,7 +24,6 @@
 enum {
     CHUNK = BATCH_COMMANDS_MAX,
     PROGRESS_ROWS = 10000, /* leases between two progress lines */
-    NAMES_MAX = 4096,      /* distinct network names */
 };
 
 enum disposition {
@@ -51,8 +50,7 @@ struct import_run {
     struct plan *plan;
     struct row *rows;
     unsigned n_rows;
-    unsigned n_networks;
-    const char *networks[NAMES_MAX];
+    struct name_index networks;
     unsigned n[DISPOSITIONS];
     unsigned n_remembered; /* new leases that have already ended */
     struct instant now;
@@ -169,19 +167,16 @@ static json_t *lease_json(const struct plan_lease *l)
     return o;
 }
 
-/* Interns a network name. Returns NULL for NULL, or if there are too many. */
+/* Interns a network name. Returns NULL for NULL. */
 static const char *network_of(struct import_run *run, const char *name)
 {
-    for (unsigned i = 0; name != NULL && i < run->n_networks; i++) {
-        if (strcmp(run->networks[i], name) == 0) {
-            return run->networks[i];
-        }
+    const char *known = name == NULL ? NULL : name_index_find(&run->networks, name);
+
+    if (name != NULL && known == NULL) {
+        known = plan_text(run->plan, "%s", name);
+        name_index_put(&run->networks, &run->plan->arena, known, (void *)(uintptr_t)known);
     }
-    if (name == NULL || run->n_networks == NAMES_MAX) {
-        return NULL;
-    }
-    run->networks[run->n_networks] = plan_text(run->plan, "%s", name);
-    return run->networks[run->n_networks++];
+    return known;
 }
 
 static void take_result(struct import_run *run, struct row *row, const json_t *result)

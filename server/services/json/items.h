@@ -1,0 +1,19 @@
+#ifndef SERVER_JSON_ITEMS_H
+#define SERVER_JSON_ITEMS_H
+
+#include "base/bytes.h"
+
+/*
+ * Cuts the text of a JSON array into its elements, or that of an object into its members, without
+ * parsing them. jansson parses only whole texts, whose tree takes seven times their memory.
+ */
+
+/* Sets *@ret_items to what stands between @open at the beginning of @text and its partner at the
+ * end, white space aside. Returns false if either is missing. */
+bool items_open(struct bytes text, char open, struct bytes *ret_items);
+
+/* Moves the next item from @items to *@ret_item. Returns false at the end. An item is not checked,
+ * and is empty where a comma is too many. */
+bool items_next(struct bytes *items, struct bytes *ret_item);
+
+#endif
