@@ -16,8 +16,9 @@ spins and takes more than a core for itself. Where a generator is at its end bef
 the rate is at least that (">="). With --share 30 all
 processes of a server together have 30 % of one core while its rate is looked for.
 
-If the Kea of another release of Debian is below build/kea, that is asked instead of Debian 12's, without and with threads (MT):
-    deploy/apt/debian-root trixie build/kea/trixie && chroot build/kea/trixie apt-get install -y kea-dhcp4-server kea-dhcp6-server
+Kea is version 2.6, without and with threads (MT); the ratios are to the better one. Its pair is a hot standby with threads. Kea
+sends no pings, so each cluster is measured without them too. All servers share the machine's cores: the CPU of the busiest node
+tells what a cluster could do with a host for each.
 
 Servers and generators go before whatever else the machine does (nice); the disk they share.
 """
@@ -28,13 +29,19 @@ import growth
 import ipv6
 import pairs
 import tail
-from servers import Buffers, Lab, Leasehold, both_builds, clusters, keas, make, measuring, median, ours, parser_of, percentile
+from servers import (KEA, KEAS, KEA_PAIR, PINGS, THREADS, Buffers, Lab, Leasehold, both_builds, clusters, make, measuring, median, ours,
+                     parser_of, percentile)
 
 
-def compare(options, kind=Leasehold):
-    found = {name: [] for name in (*keas(), *ours(options))}
+def everyone(options):
+    pinging = [name + PINGS for name in clusters(options)]
+    compare(options, Leasehold, [*KEAS, *[KEA_PAIR + THREADS] * (max(options.nodes) > 1), *ours(options), *pinging])
+
+
+def compare(options, kind, names):
+    found = {name: [] for name in names}
     delays = {name: [] for name in found}
-    start = dict.fromkeys(found, options.start)
+    start = {name: options.start // (4 if name.startswith(KEA_PAIR) else 1) for name in found}
     for turn in range(options.rounds):
         for name, results in found.items():
             server = make(name, options, kind)
@@ -50,23 +57,21 @@ def compare(options, kind=Leasehold):
 
 
 def indexed(options):
-    options.nodes, options.against = [1], None
-    compare(options, growth.Indexed)
+    compare(options, growth.Indexed, [*KEAS, "one node"])
 
 
 def table(found, delays):
-    """Rates and CPU with their ratios to Kea: above 1 where the server is the better one."""
-    rates = {name: median(results, "rate") for name, results in found.items()}
-    costs = {name: median(results, "cost") for name, results in found.items()}
-    kea = keas()[0]
-    print(f"\n{'medians':<18} {'DORA/s':>9} {'to Kea':>7}  {'CPU us/DORA':>12} {'to Kea':>7}"
+    """The rates with their ratios to one Kea and to its pair, the CPU for a client, and the latency."""
+    rates = {name: max(median(results, "rate"), 1) for name, results in found.items()}
+    kea, pair = max(rates[name] for name in KEAS), rates.get(KEA_PAIR + THREADS, float("nan"))
+    print(f"\n{'medians':<18} {'DORA/s':>9} {'to Kea':>7} {'to pair':>7}  {'CPU us':>7} {'busiest':>7}"
           f"   ms at 1000/s: {'p50':>6} {'p99':>6} {'p99.9':>6} {'max':>6}")
     for name, results in found.items():
         at_least = ">=" if any(r.is_generator for r in results) else ""
         seen = sorted(delays[name])
         shown = " ".join(f"{percentile(seen, p):6.1f}" for p in (0.5, 0.99, 0.999, 1))
-        print(f"{name:<18} {at_least + format(rates[name], '.0f'):>9} {rates[name] / max(rates[kea], 1):7.2f}"
-              f"  {costs[name]:12.1f} {costs[kea] / max(costs[name], 0.1):7.2f}   {'':<13} {shown}")
+        print(f"{name:<18} {at_least + format(rates[name], '.0f'):>9} {rates[name] / kea:7.2f} {rates[name] / pair:7.2f}"
+              f"  {median(results, 'cost'):7.1f} {median(results, 'busiest'):7.1f}   {'':<13} {shown}")
 
 
 def generators(options):
@@ -75,7 +80,7 @@ def generators(options):
     options.share = options.share or 30
     found = {}
     for _ in range(options.rounds):
-        for name in (keas()[0], "one node"):
+        for name in (KEA, "one node"):
             server = make(name, options)
             try:
                 for generator, program in (("dora_load", options.generator), ("perfdhcp", None)):
@@ -147,7 +152,7 @@ def main():
     parser.add_argument("--seconds", type=int, default=2, help="length of a run")
     parser.add_argument("--share", type=int, default=0, metavar="PERCENT",
                         help="of one core for all processes of a server (default: no limit)")
-    parser.set_defaults(part=compare)
+    parser.set_defaults(part=everyone)
     for name, part, text in (
             ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s: calm, as with --awake, and after a peak"),
             ("--costs", costs, "the CPU for a lease at the rate of --start beside that of --against, in many short --rounds"),

@@ -9,7 +9,7 @@ import re
 import time
 
 from crowd import NETWORKS, Client, Relay
-from servers import LAN, SOURCE, unpacked, wait_for
+from servers import KEA_PORT, LAN, kea_hooks, start_kea, unpacked, wait_for
 import faults
 import settling
 from lab import Inside
@@ -17,7 +17,6 @@ from usual import ANSWERS, UsualNode
 
 FIRST, LAST = 50, 249  # of each pool
 LEASE_S = 3600
-KEA_FILES = SOURCE / "build/trixie/usr"
 
 
 def pool(n, first=FIRST, last=LAST):
@@ -157,39 +156,19 @@ class KeaStandby(Site):
 
     mode, roles = "hot-standby", ("primary", "standby")
     timers = {}
-    PORT = 8001
-
-    def environment(self, host):
-        folders = dict.fromkeys(("KEA_PIDFILE_DIR", "KEA_LOCKFILE_DIR", "KEA_DHCP_DATA_DIR"), f"{host.folder}/data")
-        return {**folders, "KEA_HOOKS_PATH": self.libraries() / "kea/hooks"}
-
-    @staticmethod
-    def libraries():
-        return next(KEA_FILES.glob("lib/*-linux-gnu"))
 
     def pools(self, n):
         return [{"pool": pool(n)}]
 
-    def configuration(self, host):
-        peers = [{"name": f"s{peer.number}", "url": f"http://{peer.address}:{self.PORT}/", "role": role}
-                 for peer, role in zip(self.hosts, self.roles)]
-        relationship = {"this-server-name": f"s{host.number}", "mode": self.mode, "peers": peers, **self.timers}
-        return {"interfaces-config": {"interfaces": ["lan0"], "dhcp-socket-type": "udp"},
-                "valid-lifetime": LEASE_S, "authoritative": True,
-                "lease-database": {"type": "memfile", "name": f"{host.folder}/data/leases.csv", "lfc-interval": 0},
-                "hooks-libraries": [{"library": "libdhcp_lease_cmds.so"},
-                                    {"library": "libdhcp_ha.so", "parameters": {"high-availability": [relationship]}}],
-                "subnet4": [{"id": n + 1, "subnet": f"10.1.{n}.0/24", "pools": self.pools(n)} for n in NETWORKS]}
-
     def start(self, host):
-        """By the loader of its own release, because its C library may be newer than this system's."""
-        with open(f"{host.folder}/kea.json", "w") as f:
-            json.dump({"Dhcp4": self.configuration(host)}, f)
-        loader = next(self.libraries().glob("ld-linux*"))
-        self.spawn(host, loader, "--library-path", self.libraries(), KEA_FILES / "sbin/kea-dhcp4", "-c", f.name)
+        start_kea(self.lab, host, f"{host.folder}/data", 4, {
+            "interfaces-config": {"interfaces": ["lan0"], "dhcp-socket-type": "udp"},
+            "valid-lifetime": LEASE_S, "authoritative": True,
+            "hooks-libraries": kea_hooks(host, self.hosts, self.mode, self.roles, self.timers),
+            "subnet4": [{"id": n + 1, "subnet": f"10.1.{n}.0/24", "pools": self.pools(n)} for n in NETWORKS]})
 
     def command(self, host, command):
-        with contextlib.closing(http.client.HTTPConnection(host.address, self.PORT, timeout=30)) as connection:
+        with contextlib.closing(http.client.HTTPConnection(host.address, KEA_PORT, timeout=30)) as connection:
             with Inside(host.namespace):
                 connection.connect()
             connection.request("POST", "/", json.dumps({"command": command}), {"Content-Type": "application/json"})

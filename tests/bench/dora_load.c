@@ -21,6 +21,7 @@ enum {
     HELD_UP_NS = 1000000, /* a longer gap between two rounds is not caught up on */
     GRACE_MS = 100,       /* short, or a server's backlog would inflate its rate */
     MEASURING_GRACE_MS = 500,
+    PROBE_MS = 200, /* what a server that probes waits before an OFFER */
     FIRST_WORD = 6, /* index of the first optional argument */
 };
 
@@ -38,8 +39,9 @@ struct load {
     uint8_t *exchanges;         /* enum exchange of each */
     int64_t began_at;           /* by CLOCK_REALTIME */
     bool measures;              /* measures latency, not throughput */
-    bool is_ipv6, releases;     /* releases: an exchange ends with a RELEASE */
-    struct answer *answers;     /* OFFERs and ACKs */
+    bool is_probed;
+    bool is_ipv6, releases; /* releases: an exchange ends with a RELEASE */
+    struct answer *answers; /* OFFERs and ACKs */
     unsigned n_answers;
     unsigned begun, offered, done, refused;
 };
@@ -135,7 +137,8 @@ static void run(struct load *l, unsigned ms)
 {
     int64_t at = relay_now(CLOCK_MONOTONIC), passed = 0;
     int64_t last = at + (int64_t)ms * MILLISECOND_NS;
-    int64_t end = last + (int64_t)(l->measures ? MEASURING_GRACE_MS : GRACE_MS) * MILLISECOND_NS;
+    int64_t grace_ms = (l->measures ? MEASURING_GRACE_MS : GRACE_MS) + l->is_probed * PROBE_MS;
+    int64_t end = last + grace_ms * MILLISECOND_NS;
 
     l->began_at = relay_now(CLOCK_REALTIME);
     while (at < end && l->done < l->n_exchanges) {
@@ -195,6 +198,7 @@ static const char usage[] =
     "and how long a processor of this machine stood still within it; and its client.\n"
     "With names, each client calls itself c-NUMBER.\n"
     "With the further word scattered, the MAC addresses of IPv4 are in no order.\n"
+    "With probed, it waits 200 ms longer for the last answers.\n"
     "With addresses of IPv6 it speaks DHCPv6. Then each client asks for a prefix too with prefix,\n"
     "and gives its leases back at once with release.\n";
 
@@ -202,6 +206,7 @@ int main(int argc, char **argv)
 {
     struct load l = {
         .measures = has_word(argc, argv, "answers"),
+        .is_probed = has_word(argc, argv, "probed"),
         .is_ipv6 = argc > 1 && strchr(argv[1], ':') != NULL,
         .releases = has_word(argc, argv, "release"),
     };
@@ -214,7 +219,7 @@ int main(int argc, char **argv)
     unsigned ms = 0;
 
     if (argc != FIRST_WORD + l.measures + (l.is_ipv6 ? config.wants_prefixes + l.releases : 0) +
-                    config.has_names + config.scatters_macs) {
+                    config.has_names + config.scatters_macs + l.is_probed) {
         (void)fputs(usage, stderr);
         return 2;
     }

@@ -11,7 +11,7 @@ import time
 
 import pairs
 from growth import restart
-from servers import LAN6, Kea, Leasehold, keas, make, median, memory_mb, ours
+from servers import KEA, KEAS, LAN6, Kea, Leasehold, make, median, memory_mb, ours
 
 SUBNET = f"{LAN6}::/64"
 DELEGATED = "3fff::"
@@ -78,7 +78,7 @@ class Kea6(Ipv6, Kea):
 
 
 def compare(options):
-    found = {(wants, name): [] for wants in WANTS for name in (*keas(), *ours(options))}
+    found = {(wants, name): [] for wants in WANTS for name in (*KEAS, *ours(options))}
     for turn in range(options.rounds):
         for (wants, name), results in found.items():
             with make(name, options, Leasehold6, Kea6) as server:
@@ -88,7 +88,7 @@ def compare(options):
             print(f"round {turn + 1}  {wants:<14} {name:<18} {results[-1]}", flush=True)
     print(f"\n{'medians':<33} {'exchanges/s':>11} {'to Kea':>7}  {'CPU us':>7} {'to Kea':>7}")
     for (wants, name), results in found.items():
-        kea = found[wants, keas()[0]]
+        kea = found[wants, KEA]
         rate, cost = median(results, "rate"), median(results, "cost")
         at_least = ">=" if any(r.is_generator for r in results) else ""
         print(f"{wants:<14} {name:<18} {at_least + format(rate, '.0f'):>11} {rate / max(median(kea, 'rate'), 1):7.2f}"

@@ -7,11 +7,9 @@ import json
 import os
 import re
 import resource
-import shutil
 import signal
 import statistics
 import sys
-import tempfile
 import time
 
 from programs import SOURCE
@@ -28,9 +26,12 @@ POOL = "10.0.0.1-10.31.255.254"   # two million addresses
 LOSS = 0.01
 TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
-KEA = "Kea"                       # that of Debian 12, from deploy/packages
-KEA_ROOTS = SOURCE / "build" / "kea"  # a folder for each other release of Debian
+KEA, KEA_PAIR = "Kea", "Kea pair"
+KEA_FILES = SOURCE / "build/trixie/usr"  # where `deploy/install-packages kea` unpacks Kea 2.6
+KEAS = (KEA, KEA + ", MT")
+KEA_PORT = 8001
 THREADS = ", MT"                  # ends the name of a Kea with multi-threading: a thread for each core
+PINGS = ", pings"                 # follows the name of a cluster that pings each address first, as it does by default
 OTHER = ", other"                 # ends the name of a server that runs the program of --against
 CLUSTERS = {"one node": 1, "two nodes": 2, "three nodes": 3}
 NETWORK = f"""\
@@ -58,8 +59,8 @@ def take_precedence(pid, nice):
         os.setpriority(os.PRIO_PROCESS, pid, nice)
 
 
-def generator_seconds():
-    """CPU time of the generators so far: the servers are never waited for while they run."""
+def children_seconds():
+    """CPU time of the generators and commands so far: the servers are never waited for while they run."""
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
 
@@ -234,8 +235,11 @@ class Server:
         self.next_client += clients
         return [int(word) for word in run("ip", "netns", "exec", self.generator, program, *map(str, words)).split()]
 
+    def cpus(self):
+        return [cpu_seconds(pid) for pid in self.pids()]
+
     def cpu(self):
-        return sum(cpu_seconds(pid) for pid in self.pids())
+        return sum(self.cpus())
 
     def close(self):
         self.lab.close()
@@ -256,11 +260,12 @@ class Server:
 
     def probe(self, rate, seconds):
         """Whether the server keeps up with @rate, and what it has shown."""
-        before, generator = self.cpu(), generator_seconds()
+        before, generator = self.cpus(), children_seconds()
         seen = self.load(rate, seconds)
         done, is_served = max(1, seen.done), seen.loss <= LOSS
-        shown = Found(seen.rate if is_served else 0, 1e6 * (self.cpu() - before) / done,
-                      1e6 * (generator_seconds() - generator) / done, is_served and not seen.is_kept_up_with)
+        costs = [1e6 * (now - then) / done for now, then in zip(self.cpus(), before)]
+        shown = Found(seen.rate if is_served else 0, sum(costs), max(costs),
+                      1e6 * (children_seconds() - generator) / done, is_served and not seen.is_kept_up_with)
         if not (is_served and seen.is_kept_up_with):
             time.sleep(1)  # for what the server has still to answer
         self.clean_up(seen)
@@ -286,11 +291,11 @@ class Server:
 
 
 class Found:
-    """A rate, CPU microseconds per DORA of servers and generator, and whether the generator was
-    what ended the search."""
+    """A rate, CPU microseconds per DORA of all servers, of the busiest and of the generator, and whether the
+    generator was what ended the search."""
 
-    def __init__(self, rate=0.0, cost=0.0, generator=0.0, is_generator=False):
-        self.rate, self.cost, self.generator = rate, cost, generator
+    def __init__(self, rate=0.0, cost=0.0, busiest=0.0, generator=0.0, is_generator=False):
+        self.rate, self.cost, self.busiest, self.generator = rate, cost, busiest, generator
         self.is_generator = is_generator
 
     def __str__(self):
@@ -306,7 +311,12 @@ class Leasehold(Server):
         return UsualLab(program, nodes, families=self.families)
 
     def start(self):
-        self.lab.start(self.setting + self.network)
+        pings = PINGS in self.name
+        if pings:  # the pool is behind the relay, which passes nothing on
+            self.words = (*self.words, "probed")
+            for node in self.lab.nodes.values():
+                self.lab.ip(node.namespace, "route", "add", "10.0.0.0/11", "via", RELAY)
+        self.lab.start(self.setting + (self.network.replace(" conflict-detection: arp,", "") if pings else self.network))
         if len(self.lab.nodes) > 1:
             self.settle()
 
@@ -330,46 +340,58 @@ class Kea(Server):
         return {"interfaces-config": {"interfaces": [f"lan0/{self.target}"], "dhcp-socket-type": self.sockets},
                 "subnet4": [{"id": 1, "subnet": "10.0.0.0/9", "interface": "lan0", "pools": [{"pool": POOL}]}]}
 
-    def make_data_folder(self):
-        os.mkdir(f"{self.files}/data")
+    def make_data_folder(self, node):
+        os.makedirs(f"{node.folder}/kea")
+
+    def hooks(self, node):
+        return []
 
     def start(self):
-        program = f"kea-dhcp{self.family}"
-        root = kea_roots().get(self.name)
-        self.files = tempfile.mkdtemp(dir=root / "tmp" if root else self.lab.folder)
-        folder = self.files[len(str(root or "")):]  # as Kea sees it
-        self.make_data_folder()
-        configuration = {f"Dhcp{self.family}": {
-            "lease-database": {"type": "memfile", "persist": True, "lfc-interval": 0, "name": f"{folder}/data/kea.csv"},
-            "multi-threading": {"enable-multi-threading": self.name.endswith(THREADS)},
-            "valid-lifetime": 3600,
-            "loggers": [{"name": program, "severity": "ERROR", "output_options": [{"output": "stdout"}]}],
-            **self.configuration()}}
-        with open(f"{self.files}/kea.json", "w") as f:
-            json.dump(configuration, f)
-        node = self.lab.nodes[1]
-        words = ["chroot", str(root), program] if root else unpacked(program)
-        with open(f"{self.files}/kea.log", "wb") as log:
-            node.process = self.lab.spawn(
-                node.namespace, *words, "-c", f"{folder}/kea.json", output=log,
-                environment={"KEA_PIDFILE_DIR": folder, "KEA_LOCKFILE_DIR": folder, "KEA_DHCP_DATA_DIR": f"{folder}/data"})
-        if not wait_for(lambda: self.load(10, 1).done > 0, 15):
-            raise RuntimeError(f"{program} does not answer")
-
-    def close(self):
-        super().close()
-        shutil.rmtree(self.files, ignore_errors=True)
+        for node in self.lab.nodes.values():
+            self.make_data_folder(node)
+            start_kea(self.lab, node, f"{node.folder}/kea", self.family, {
+                "multi-threading": {"enable-multi-threading": self.name.endswith(THREADS), "packet-queue-size": 1024},
+                "valid-lifetime": 3600,
+                "hooks-libraries": self.hooks(node),
+                "loggers": [{"name": f"kea-dhcp{self.family}", "severity": "ERROR", "output_options": [{"output": "stdout"}]}],
+                **self.configuration()})
+        if not wait_for(lambda: self.load(10, 1).done > 0, 60):
+            raise RuntimeError(f"{self.name} does not answer: {self.lab.nodes[1].log_text()[-2000:]}")
 
 
-def kea_roots():
-    """The folders that have the Kea of another release of Debian, by the names of its servers: without threads, and with them."""
-    roots = [program.parents[2] for program in sorted(KEA_ROOTS.glob("*/usr/sbin/kea-dhcp4"))]
-    return {f"Kea of {root.name}{end}": root for root in roots for end in ("", THREADS)}
+class KeaPair(Kea):
+    """A hot standby, which stores each lease before the primary answers. The relay spares the standby its messages."""
+
+    def join(self):
+        super().join()
+        self.target = "10.127.255.1"
+
+    def configuration(self):
+        return {**super().configuration(), "parked-packet-limit": 1024,
+                "interfaces-config": {"interfaces": ["lan0"], "dhcp-socket-type": self.sockets}}
+
+    def hooks(self, node):
+        return kea_hooks(node, self.lab.nodes.values(), "hot-standby", ("primary", "standby"), {"heartbeat-delay": 1000})
 
 
-def keas():
-    """Those of other releases if there are any, else that of Debian 12. The first is the one to compare with."""
-    return list(kea_roots()) or [KEA]
+def kea_hooks(host, hosts, mode, roles, timers):
+    """The hooks for high availability of @host, which is one of @hosts."""
+    peers = [{"name": f"s{peer.number}", "url": f"http://{peer.address}:{KEA_PORT}/", "role": role} for peer, role in zip(hosts, roles)]
+    relationship = {"this-server-name": f"s{host.number}", "mode": mode, "peers": peers, **timers}
+    return [{"library": "libdhcp_lease_cmds.so"}, {"library": "libdhcp_ha.so", "parameters": {"high-availability": [relationship]}}]
+
+
+def start_kea(lab, host, data, family, configuration):
+    """With its leases in the folder @data. The loader of its own release starts it, because its C library may be newer than ours."""
+    libraries = next(KEA_FILES.glob("lib/*-linux-gnu"))
+    leases = {"type": "memfile", "name": f"{data}/leases.csv", "lfc-interval": 0}
+    with open(f"{host.folder}/kea.json", "w") as f:
+        json.dump({f"Dhcp{family}": {"lease-database": leases, **configuration}}, f)
+    environment = {**host.environment, "KEA_PIDFILE_DIR": host.folder, "KEA_LOCKFILE_DIR": host.folder, "KEA_DHCP_DATA_DIR": data,
+                   "KEA_HOOKS_PATH": libraries / "kea/hooks"}
+    with open(host.log, "ab") as log:
+        host.process = lab.spawn(host.namespace, next(libraries.glob("ld-linux*")), "--library-path", libraries,
+                                 KEA_FILES / f"sbin/kea-dhcp{family}", "-c", f.name, output=log, environment=environment)
 
 
 class Buffers:
@@ -393,9 +415,11 @@ class Buffers:
 
 
 def make(name, options, kind=Leasehold, kea=Kea):
+    if name.startswith(KEA_PAIR):
+        return KeaPair(name, options, 2)
     if name.startswith(KEA):
         return kea(name, options, 1)
-    return kind(name, options, CLUSTERS[name.removesuffix(OTHER)])
+    return kind(name, options, CLUSTERS[name.partition(",")[0]])
 
 
 @contextlib.contextmanager

@@ -6,7 +6,7 @@ import statistics
 import tempfile
 import time
 
-from servers import Kea, Stolen, awake, keas, make, ours, percentile
+from servers import KEAS, Kea, Stolen, awake, make, ours, percentile
 
 RATE = 1000
 SECONDS = 4
@@ -70,7 +70,7 @@ def line(name, phase, figures):
 def compare(options):
     found = {}
     with contextlib.ExitStack() as stack:
-        servers = [stack.enter_context(make(name, options)) for name in (*ours(options), *keas())]
+        servers = [stack.enter_context(make(name, options)) for name in (*ours(options), *KEAS)]
         for turn in range(options.rounds):
             found.setdefault((DISK, CALM), []).append(undisturbed(measure_disk, options.tries))
             for server in servers:
