@@ -9,6 +9,11 @@
 
 /* Writes leases for Kea, ISC dhcpd and RouterOS. A lease is a JSON row of the API. */
 
+/* The members of a lease that the functions below read. */
+#define LEASE_EXPORT_COLUMNS                                                                  \
+    "address,prefix_length,network,subnet,state,hw_address,hw_type,hw_source,client_id,duid," \
+    "iaid,hostname,started_at_ms,renewed_at_ms,expires_at_ms"
+
 enum { EXPORT_SUBNETS_MAX = 65536 };
 
 struct lease_export {

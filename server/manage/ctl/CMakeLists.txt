@@ -29,6 +29,7 @@ add_library(ctl STATIC
   api/node_client.c
   api/find_node.c
   api/listing.c
+  api/pages.c
   api/settings_resolve.c
   api/settings_text.c
   api/stored_reservations.c

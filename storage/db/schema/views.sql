@@ -340,10 +340,12 @@ SELECT
     CAST(d.zone AS TEXT) AS zone,
     coalesce(d.address6, printf('%d.%d.%d.%d', d.n >> 24, d.n >> 16 & 255, d.n >> 8 & 255, d.n & 255)) AS address,
     CASE substr(d.machine, 1, 1) -- a MAC address, or a client identifier or DUID
-        WHEN x'00' THEN rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+        WHEN x'00' THEN iif(length(d.hex) = 12, printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+            d.hex, substr(d.hex, 3), substr(d.hex, 5), substr(d.hex, 7), substr(d.hex, 9), substr(d.hex, 11)),
+            rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
             d.hex, substr(d.hex, 3), substr(d.hex, 5), substr(d.hex, 7), substr(d.hex, 9), substr(d.hex, 11), substr(d.hex, 13), substr(d.hex, 15),
             substr(d.hex, 17), substr(d.hex, 19), substr(d.hex, 21), substr(d.hex, 23), substr(d.hex, 25), substr(d.hex, 27), substr(d.hex, 29),
-            substr(d.hex, 31)), ':')
+            substr(d.hex, 31)), ':'))
         WHEN x'03' THEN NULL
         ELSE lower(hex(substr(d.machine, 2))) END AS machine,
     CAST(iif(d.address6 IS NULL,
@@ -371,6 +373,7 @@ FROM (
         + (instr('0123456789ABCDEF', substr(hex(address), 8, 1)) - 1) AS n
     FROM dns_record
     WHERE state = 1
+    GROUP BY version -- or SQLite would compute `hex` and `n` anew wherever they are used
 ) AS d
 UNION ALL
 SELECT name, zone, address, NULL, NULL, 1, 'record', target, NULL, NULL, NULL

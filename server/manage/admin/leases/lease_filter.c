@@ -73,6 +73,29 @@ static bool set_sort(struct lease_filter *f, const char *value)
     return f->sort != LEASE_COLUMN_COUNT;
 }
 
+static bool set_columns(struct lease_filter *f, const char *value)
+{
+    _Static_assert(LEASE_COLUMN_COUNT <= 64, "a bit for each");
+    char name[32];
+
+    for (const char *at = value;; at++) {
+        const size_t n = strcspn(at, ",");
+
+        (void)snprintf(name, sizeof name, "%.*s", (int)n, at);
+
+        const enum lease_column column = lease_column_of(name);
+
+        if (column == LEASE_COLUMN_COUNT) {
+            return false;
+        }
+        f->columns |= UINT64_C(1) << column;
+        at += n;
+        if (*at == '\0') {
+            return true;
+        }
+    }
+}
+
 static bool set_limit(struct lease_filter *f, const char *value)
 {
     uint64_t limit = 0;
@@ -88,12 +111,13 @@ static bool set_after(struct lease_filter *f, const char *value)
 }
 
 const struct lease_filter_key lease_filter_keys[] = {
-    { "family", set_family, "4, 6 or all"                                                      },
-    { "search", set_search, "part of an address, MAC address, name, comment, network or state" },
-    { "sort",   set_sort,   "the name of a column, with - before it to begin with the last"    },
-    { "limit",  set_limit,  "a number from 1 to 10000"                                         },
-    { "after",  set_after,  "what \"next\" of an answer says"                                  },
-    { NULL,     NULL,       NULL                                                               },
+    { "family",  set_family,  "4, 6 or all"                                                      },
+    { "search",  set_search,  "part of an address, MAC address, name, comment, network or state" },
+    { "sort",    set_sort,    "the name of a column, with - before it to begin with the last"    },
+    { "columns", set_columns, "names of columns, with commas between"                            },
+    { "limit",   set_limit,   "a number from 1 to 10000"                                         },
+    { "after",   set_after,   "what \"next\" of an answer says"                                  },
+    { NULL,      NULL,        NULL                                                               },
 };
 
 bool lease_filter_set(

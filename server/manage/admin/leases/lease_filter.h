@@ -27,6 +27,7 @@ struct lease_filter {
     bool is_backward, has_after;
     unsigned families;       /* mask of enum lease_family from `family`; 0: not given */
     bool is_for_held;        /* excludes leases that have ended */
+    uint64_t columns;        /* bit i: the rows have the column i; 0: all, and the vendor */
     unsigned limit;          /* 0: the default */
     struct lease_rank after; /* cursor: `next` of the previous page */
 };

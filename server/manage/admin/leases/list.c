@@ -7,6 +7,8 @@
 #include "server/manage/admin/leases/dns_names.h"
 #include "server/manage/admin/leases/noted_clients.h"
 #include "server/manage/admin/leases/oui.h"
+#include "server/manage/admin/leases/vendor_name.h"
+#include "server/services/json/row_writer.h"
 
 bool lease_list_read_filter(
     const struct http_request *request, struct http_answer *answer, struct lease_filter *f)
@@ -24,12 +26,18 @@ bool lease_list_read_filter(
     return where_read(request, answer, WHERE_LEASES, &f->where);
 }
 
-static json_t *names(unsigned families)
+static bool has_column(const struct lease_filter *f, unsigned column, unsigned families)
+{
+    return (f->columns == 0 || (f->columns >> column & 1) != 0) &&
+           lease_column_is_of((enum lease_column)column, families);
+}
+
+static json_t *names(const struct lease_filter *f)
 {
     json_t *list = json_array();
 
     for (unsigned i = 0; i < LEASE_COLUMN_COUNT; i++) {
-        if (lease_column_is_of((enum lease_column)i, families)) {
+        if (has_column(f, i, lease_filter_families(f))) {
             (void)json_array_append_new(list, json_string(lease_column_name((enum lease_column)i)));
         }
     }
@@ -55,17 +63,49 @@ static json_t *dns_names_of(
     return found;
 }
 
-static json_t *row_of(
-    const struct found_lease *found, const struct lease_filter *f, json_t *dns_name)
+static void put_cell(struct row_writer *w, const char *name, const struct lease_cell *cell)
 {
-    json_t *row = lease_row_json(&found->lease, found->v6, found->subnet);
+    char text[LEASE_CELL_TEXT_MAX];
 
-    (void)json_object_set(row, DNS_NAME_COLUMN, dns_name);
-    if (found->v6 != NULL || f->families != 0) {
-        (void)json_object_set_new(row, "family", json_integer(found->v6 == NULL ? 4 : 6));
+    (void)lease_cell_text(cell, text);
+    if (cell->kind == LEASE_CELL_NUMBER) {
+        row_put_literal(w, name, text);
+    } else {
+        row_put_text(w, name, cell->kind == LEASE_CELL_NONE ? NULL : text);
     }
-    oui_add(row);
-    return row;
+}
+
+static bool put_row(
+    FILE *out, const struct found_lease *found, const struct lease_filter *f, json_t *dns_name)
+{
+    struct row_writer w = row_begin(out);
+    char maker[OUI_VENDOR_MAX];
+
+    for (enum lease_column c = 0; c < LEASE_COLUMN_COUNT; c++) {
+        if (!has_column(f, c, found->v6 == NULL ? LEASE_IPV4 : LEASE_IPV6)) {
+            continue;
+        }
+        if (c == LEASE_COLUMN_DNS_NAME) {
+            row_put_text(&w, DNS_NAME_COLUMN, json_string_value(dns_name));
+        } else {
+            const struct lease_cell cell =
+                lease_cell_of(c, &found->lease, found->v6, found->subnet);
+
+            put_cell(&w, lease_column_name(c), &cell);
+        }
+    }
+    if (f->columns == 0 && (found->v6 != NULL || f->families != 0)) {
+        row_put_literal(&w, "family", found->v6 == NULL ? "4" : "6");
+    }
+    if (f->columns == 0 && oui_find(found->lease.hw_address, maker)) {
+        const struct bytes vendor = vendor_name_short(maker);
+        char text[OUI_VENDOR_MAX];
+
+        (void)snprintf(text, sizeof text, "%.*s", (int)vendor.n, (const char *)vendor.at);
+        row_put_text(&w, "maker", maker);
+        row_put_text(&w, "vendor", text);
+    }
+    return row_end(&w);
 }
 
 /* Serializes the page row by row: a JSON tree would take twenty times the memory, for each
@@ -79,7 +119,7 @@ static char *page_text(
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
-    json_t *columns = names(lease_filter_families(&l->filter));
+    json_t *columns = names(&l->filter);
 
     if (page->is_truncated) {
         (void)lease_rank_text(&page->at[page->n - 1].rank, next);
@@ -99,10 +139,8 @@ static char *page_text(
 
     json_decref(columns);
     for (unsigned i = 0; i < page->n && is_whole; i++) {
-        json_t *row = row_of(&page->at[i], &l->filter, json_array_get(dns_names, i));
-
-        is_whole = fputs(i == 0 ? "" : ",", out) >= 0 && json_dumpf(row, out, flags) == 0;
-        json_decref(row);
+        is_whole = fputs(i == 0 ? "" : ",", out) >= 0 &&
+                   put_row(out, &page->at[i], &l->filter, json_array_get(dns_names, i));
     }
     is_whole = is_whole && fputs(l->more == NULL ? "]" : "],", out) >= 0 &&
                (l->more == NULL || json_dumpf(l->more, out, flags | JSON_EMBED) == 0) &&
@@ -132,7 +170,9 @@ static char *search_page(
         return NULL;
     }
     if (lease_search(request->leases, &l->filter, beside, &page) == 0) {
-        json_t *dns_names = dns_names_of(request, answer, &page);
+        json_t *dns_names = has_column(&l->filter, LEASE_COLUMN_DNS_NAME, LEASE_IPV4)
+                                ? dns_names_of(request, answer, &page)
+                                : json_array();
 
         text = dns_names == NULL ? NULL : page_text(l, &page, dns_names);
         json_decref(dns_names);

@@ -13,7 +13,7 @@
 #include "server/manage/admin/http/file_stamp.h"
 #include "server/manage/admin/leases/vendor_name.h"
 
-enum { FILE_MAX = 32 * 1024 * 1024, DIGITS_MAX = 9, OUI_VENDOR_MAX = 80 };
+enum { FILE_MAX = 32 * 1024 * 1024, DIGITS_MAX = 9 };
 
 /* The longer prefixes subdivide shorter ones, which then have no single vendor. */
 static const char *const paths[] = {
@@ -183,8 +183,7 @@ static bool is_given_out(struct bytes hw_address)
     return hw_address.n == 6 && (hw_address.at[0] & 3) == 0;
 }
 
-/* Writes the vendor name into @out, OUI_VENDOR_MAX bytes. Returns false if it is unknown. */
-static bool find(struct bytes hw_address, char *out)
+bool oui_find(struct bytes hw_address, char out[OUI_VENDOR_MAX])
 {
     static const unsigned lengths[] = { 9, 7, 6 };
     const struct vendor *found = NULL;
@@ -215,7 +214,7 @@ void oui_add(json_t *row)
     struct writer out = writer_of(octets, sizeof octets);
 
     if (text != NULL && text_parse_hex(text, &out) && out.n == sizeof octets &&
-        find(writer_done(&out), vendor)) {
+        oui_find(writer_done(&out), vendor)) {
         struct bytes name = vendor_name_short(vendor);
 
         (void)json_object_set_new(row, "maker", json_string(vendor));
@@ -286,5 +285,5 @@ bool oui_matches(const uint8_t *with, struct bytes hw_address, const char *part)
     unsigned bits = bits_of(with, three);
 
     return bits == WITH_PART ||
-           (bits != 0 && find(hw_address, vendor) && strcasestr(vendor, part) != NULL);
+           (bits != 0 && oui_find(hw_address, vendor) && strcasestr(vendor, part) != NULL);
 }

@@ -13,8 +13,13 @@
  * loaded on first use, and again when the files change.
  */
 
+enum { OUI_VENDOR_MAX = 80 };
+
 /* Reloads the registries if the files have changed. Call it once per request. */
 void oui_refresh(void);
+
+/* Writes the registered name of the vendor of @hw_address. Returns false if it is unknown. */
+bool oui_find(struct bytes hw_address, char out[OUI_VENDOR_MAX]);
 
 /* Adds the vendor to a JSON row with a `hw_address`, if it is known: the registered name as
  * `maker`, and the short one as `vendor`. */

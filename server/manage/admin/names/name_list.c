@@ -1,4 +1,5 @@
 #include <stdio.h>
+#include <string.h>
 
 #include "base/pasted.h"
 #include "base/strbuf.h"
@@ -6,15 +7,18 @@
 #include "server/manage/admin/common/handler.h"
 #include "server/manage/admin/leases/where.h"
 
-/* GET /v1/names: a page of the view `names`. */
+/* GET /v1/names: a page of the view `names`. Each page sorts the whole view, so a program that
+ * wants all names asks for few columns and a high limit. */
 
 enum {
     SEARCH_MAX = 400,
+    COLUMNS_MAX = 200,
     WHERE_MAX = 512 + WHERE_SQL_MAX + 4 * SEARCH_MAX, /* has the term twice, in hex */
 };
 
 struct page {
     uint64_t offset, limit;
+    const char *columns;
     struct where selection;
     char where[WHERE_MAX];
 };
@@ -35,6 +39,12 @@ static void write_term(struct strbuf *sql, struct bytes term)
     strbuf_printf(sql, "lower(CAST(x'%s' AS TEXT))", bytes_format_hex(term, 0, hex, sizeof hex));
 }
 
+/* Whether they exist is left to SQLite. */
+static bool are_columns(const char *text)
+{
+    return strlen(text) < COLUMNS_MAX && text[strspn(text, "abcdefghijklmnopqrstuvwxyz_,")] == '\0';
+}
+
 /* Returns false, with 400 in @answer, if a query argument is invalid. */
 static bool read_page(
     const struct http_request *request, struct http_answer *answer, struct page *ret_page)
@@ -42,6 +52,7 @@ static bool read_page(
     const char *offset = http_argument(request, "offset");
     const char *limit = http_argument(request, "limit");
     const char *search = http_argument(request, "search");
+    const char *columns = http_argument(request, "columns");
     struct bytes term = pasted_trim(bytes_of_text(search == NULL ? "" : search));
     struct strbuf where = strbuf_of(ret_page->where, sizeof ret_page->where);
     const char *error = NULL;
@@ -49,12 +60,15 @@ static bool read_page(
 
     ret_page->offset = 0;
     ret_page->limit = ROWS_MAX;
+    ret_page->columns = columns == NULL ? "*" : columns;
     if (offset != NULL && !values_parse_number(offset, INT32_MAX, &ret_page->offset)) {
         error = "offset: expected a number";
     } else if (
-        limit != NULL &&
-        (!values_parse_number(limit, ROWS_MAX, &ret_page->limit) || ret_page->limit == 0)) {
-        error = "limit: expected 1 to 10000";
+        limit != NULL && (!values_parse_number(limit, ROWS_OF_EXPORT_MAX, &ret_page->limit) ||
+                          ret_page->limit == 0)) {
+        error = "limit: expected 1 to 500000";
+    } else if (columns != NULL && !are_columns(columns)) {
+        error = "columns: expected names of columns, with commas between";
     } else if (term.n > SEARCH_MAX) {
         error = "search: expected at most 400 characters";
     }
@@ -84,7 +98,7 @@ void api_list_names(const struct http_request *request, struct http_answer *answ
 {
     struct page page = { .offset = 0 };
     struct rows rows;
-    char sql[WHERE_MAX + 256];
+    char sql[WHERE_MAX + COLUMNS_MAX + 256];
     char next[32];
 
     if (!read_page(request, answer, &page)) {
@@ -94,8 +108,9 @@ void api_list_names(const struct http_request *request, struct http_answer *answ
     (void)snprintf(
         sql,
         sizeof sql,
-        "SELECT * FROM names %s ORDER BY zone, name, address_n NULLS LAST, address "
+        "SELECT %s FROM names %s ORDER BY zone, name, address_n NULLS LAST, address "
         "LIMIT %llu OFFSET %llu",
+        page.columns,
         page.where,
         (unsigned long long)page.limit + 1,
         (unsigned long long)page.offset);

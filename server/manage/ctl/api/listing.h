@@ -8,8 +8,7 @@
 
 struct listing_kind {
     const struct ctl_request *route;
-    const char *query;  /* what each request begins with, or NULL */
-    const char *member; /* the array in the response: "reservations" */
+    const char *query, *columns, *member; /* as in struct pages */
     const char *const *headings;
     unsigned n_columns;
     /* Fills in one cell per heading from @row. The caller releases the cells. */
@@ -18,14 +17,5 @@ struct listing_kind {
 };
 
 int ctl_list(const struct ctl_line *line, const struct listing_kind *kind);
-
-/* Called by ctl_list_each() for each row; returns false to abort. ctl_list() and ctl_list_each()
- * return the exit code. */
-typedef bool listing_row_handler(void *data, const json_t *row);
-int ctl_list_each(
-    const struct ctl_line *line,
-    const struct listing_kind *kind,
-    listing_row_handler *take,
-    void *data);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "base/own.h"
 #include "server/manage/ctl/api/listing.h"
+#include "server/manage/ctl/api/pages.h"
 #include "server/manage/ctl/output/event_text.h"
 #include "server/services/json/member.h"
 
@@ -25,6 +26,8 @@ static void cells(const json_t *row, json_t **ret_cells)
 
 static const struct listing_kind names = {
     .route = REQUEST(list_names),
+    .query = "limit=500000",
+    .columns = "name,zone,address,target,machine,since,in_dns",
     .member = "names",
     .headings = headings,
     .n_columns = ARRAY_LENGTH(headings),
@@ -44,12 +47,18 @@ static bool print_host(void *data, const json_t *row)
 
     (void)data;
     return address[0] == '\0' ||
-           printf("%s %s.%s %s\n", address, name, member_text(row, "zone"), name) > 0;
+           printf("%s %s.%s %s\n", address, name, member_text(row, "zone"), name) > 0 ||
+           ctl_fail(0, "standard output cannot be written");
 }
 
 int ctl_names_hosts(const struct ctl_line *line)
 {
-    int exit = ctl_list_each(line, &names, print_host, NULL);
+    const struct pages pages = { .route = names.route,
+                                 .query = names.query,
+                                 .columns = "name,zone,address",
+                                 .member = names.member,
+                                 .take = print_host };
+    int exit = pages_read(line, &pages);
 
     return exit == CTL_DONE && fflush(stdout) != 0
                ? ctl_fail(CTL_REFUSED, "standard output cannot be written")

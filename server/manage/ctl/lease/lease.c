@@ -23,12 +23,15 @@ static const char *const headings6[] = { "ADDRESS", "CLIENT", "HOSTNAME", "STATE
 struct listing {
     bool is_v6;
     enum table_format format;
-    uint64_t n; /* leases so far */
     struct table *table;
 };
 
-static bool add_lease(struct listing *l, const json_t *lease)
+static const char columns[] = "address,prefix_length,hw_address,duid,client_id,iaid,hostname,"
+                              "client_hostname,state,expires_at,dns_name";
+
+static bool add_lease(void *data, const json_t *lease)
 {
+    struct listing *l = data;
     json_t *address = row_address(lease);
     json_t *until = row_time(lease, "expires_at");
     json_t *name = l->format == TABLE_HUMAN ? row_name(lease)
@@ -48,56 +51,38 @@ static bool add_lease(struct listing *l, const json_t *lease)
     json_decref(address);
     json_decref(until);
     json_decref(name);
-    return is_added;
-}
-
-static bool print_lease_json(const struct listing *l, const json_t *lease)
-{
-    (void)fputs(l->n == 0 ? "[\n" : ",\n", stdout);
-    return json_dumpf(lease, stdout, JSON_COMPACT | JSON_ENSURE_ASCII) == 0;
-}
-
-static bool take_lease(void *data, const json_t *lease)
-{
-    struct listing *l = data;
-
-    if (!(l->format == TABLE_JSON ? print_lease_json(l, lease) : add_lease(l, lease))) {
-        (void)ctl_fail(0, "out of memory, or the output cannot be written");
-        return false;
-    }
-    l->n++;
-    return true;
-}
-
-static void finish(const struct listing *l)
-{
-    if (l->format == TABLE_JSON) {
-        (void)puts(l->n == 0 ? "[]" : "\n]");
-    } else {
-        table_offer_last(l->table, l->format);
-        table_show(l->table, l->format);
-    }
+    return is_added || ctl_fail(0, "out of memory");
 }
 
 static int list(const struct ctl_line *line, struct listing l)
 {
-    uint64_t limit_of_rows = UINT64_MAX;
+    uint64_t limit_of_rows = 0;
     const char *limit = line->values[CTL_OPTION_LIMIT];
 
     if (limit != NULL &&
         (!values_parse_number(limit, UINT64_MAX, &limit_of_rows) || limit_of_rows == 0)) {
         return ctl_fail(CTL_USAGE, "--limit: expected a number above zero");
     }
+
+    struct pages pages = lease_pages(line, limit_of_rows);
+
+    if (l.format == TABLE_JSON) {
+        return pages_print_json(line, pages, stdout);
+    }
+    pages.columns = columns;
+    pages.take = add_lease;
+    pages.data = &l;
     l.table = l.is_v6 ? table_new(headings6, ARRAY_LENGTH(headings6))
                       : table_new(headings, ARRAY_LENGTH(headings));
     if (l.table == NULL) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
 
-    int exit = lease_pages(line, limit_of_rows, take_lease, &l);
+    int exit = pages_read(line, &pages);
 
     if (exit == CTL_DONE) {
-        finish(&l);
+        table_offer_last(l.table, l.format);
+        table_show(l.table, l.format);
     }
     l.table = table_free(l.table);
     return exit;

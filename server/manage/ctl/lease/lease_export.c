@@ -16,7 +16,7 @@
 
 /* `leasehold lease export`. The formats of other servers are in server/import/export. */
 
-/* --- CSV and JSON --- */
+/* --- CSV --- */
 
 static const char *const columns[] = {
     "address",    "network",    "state",      "hw_address", "client_id",    "hostname",
@@ -64,32 +64,30 @@ static void write_csv_header(struct lease_export *e)
     (void)fputc('\n', e->to);
 }
 
-static bool write_json(struct lease_export *e, const json_t *lease)
-{
-    (void)fputs(e->n == 0 ? "\n" : ",\n", e->to);
-    return json_dumpf(lease, e->to, JSON_COMPACT | JSON_ENSURE_ASCII) == 0;
-}
-
 /* --- the table of formats --- */
 
+static const char csv_columns[] =
+    "address,prefix_length,kind,network,state,duid,iaid,hw_address,"
+    "client_id,hostname,started_at,renewed_at,expires_at,relay,vendor_class";
+
 static const struct format {
-    const char *name, *header, *footer;
-    void (*begin)(struct lease_export *e); /* called after the header; may be NULL */
-    bool (*write)(struct lease_export *e, const json_t *lease);
+    const char *name;
+    void (*begin)(struct lease_export *e);                      /* may be NULL */
+    bool (*write)(struct lease_export *e, const json_t *lease); /* NULL: the node's own JSON */
 } formats[] = {
-    { "kea",  "",  "",      lease_export_begin_kea, lease_export_kea },
-    { "isc",  "",  "",      NULL,                   lease_export_isc },
-    { "rsc",  "",  "",      lease_export_begin_rsc, lease_export_rsc },
-    { "csv",  "",  "",      write_csv_header,       write_csv        },
-    { "json", "[", "\n]\n", NULL,                   write_json       },
+    { "kea",  lease_export_begin_kea, lease_export_kea },
+    { "isc",  NULL,                   lease_export_isc },
+    { "rsc",  lease_export_begin_rsc, lease_export_rsc },
+    { "csv",  write_csv_header,       write_csv        },
+    { "json", NULL,                   NULL             },
 };
 
 static const struct format formats6[ARRAY_LENGTH(formats)] = {
-    { "kea",  "",  "",      lease_export_begin_kea6, lease_export_kea6 },
-    { "isc",  "",  "",      lease_export_begin_isc6, lease_export_isc6 },
-    { "rsc",  "",  "",      lease_export_begin_rsc,  lease_export_rsc6 },
-    { "csv",  "",  "",      write_csv_header,        write_csv         },
-    { "json", "[", "\n]\n", NULL,                    write_json        },
+    { "kea",  lease_export_begin_kea6, lease_export_kea6 },
+    { "isc",  lease_export_begin_isc6, lease_export_isc6 },
+    { "rsc",  lease_export_begin_rsc,  lease_export_rsc6 },
+    { "csv",  write_csv_header,        write_csv         },
+    { "json", NULL,                    NULL              },
 };
 
 static const struct format *format_of(const struct ctl_line *line)
@@ -115,8 +113,7 @@ static bool take(void *data, const json_t *lease)
 {
     struct export_run *run = data;
 
-    if (json_object_get(lease, "duid") != NULL && !run->e.is_ipv6 &&
-        run->format->write != write_json) {
+    if (json_object_get(lease, "duid") != NULL && !run->e.is_ipv6) {
         (void)ctl_fail(0, "--where has found IPv6 leases; add --ipv6 for a file of those");
         return false;
     }
@@ -159,6 +156,19 @@ static void warn_of_gaps(const struct ctl_line *line, const struct export_run *r
     }
 }
 
+static int write_leases(const struct ctl_line *line, struct export_run *run)
+{
+    struct pages pages = lease_pages(line, 0);
+
+    if (run->format->write == NULL) {
+        return pages_print_json(line, pages, run->e.to);
+    }
+    pages.columns = run->format->write == write_csv ? csv_columns : LEASE_EXPORT_COLUMNS;
+    pages.take = take;
+    pages.data = run;
+    return pages_read(line, &pages);
+}
+
 static int run_export(const struct ctl_line *line, struct export_run *run)
 {
     const struct settings *settings = run->e.settings;
@@ -167,13 +177,11 @@ static int run_export(const struct ctl_line *line, struct export_run *run)
     if (run->format->write == lease_export_isc6 && ctl_get_server_duid(line, &run->duid)) {
         run->e.server_duid = duid_bytes(&run->duid);
     }
-    (void)fputs(run->format->header, run->e.to);
     if (run->format->begin != NULL) {
         run->format->begin(&run->e);
     }
-    exit = lease_pages(line, UINT64_MAX, take, run);
+    exit = write_leases(line, run);
     if (exit == CTL_DONE) {
-        (void)fputs(run->format->footer, run->e.to);
         print_subnets(&run->e);
         warn_of_gaps(line, run);
     }

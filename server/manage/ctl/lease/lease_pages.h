@@ -1,18 +1,11 @@
 #ifndef SERVER_CTL_LEASE_LEASE_PAGES_H
 #define SERVER_CTL_LEASE_LEASE_PAGES_H
 
-#include <jansson.h>
+#include "server/manage/ctl/api/pages.h"
 
-#include "server/manage/ctl/common/command.h"
-
-/* Fetches the leases of a node page by page, filtered by the command's --where options. */
-
-/* Calls @take for at most @limit leases, in address order. @take returns false to abort, and prints
- * its own error; other errors are printed here. Returns the exit code. */
-int lease_pages(
-    const struct ctl_line *line,
-    uint64_t limit,
-    bool (*take)(void *data, const json_t *lease),
-    void *data);
+/* Returns the pages of the leases that the command wants: at most @limit, or all for 0, in the
+ * order of their addresses. The caller adds `columns` and `take`. The query is valid until the next
+ * call. */
+struct pages lease_pages(const struct ctl_line *line, uint64_t limit);
 
 #endif

@@ -82,8 +82,12 @@ static int take_active(struct settings_export *e)
         e->settings.server_duid = duid_bytes(&e->duid);
     }
     if (exit == CTL_DONE && is_rsc(e->line)) {
-        e->leases = json_object();
-        exit = lease_pages(e->line, UINT64_MAX, keep_lease, e->leases);
+        struct pages pages = lease_pages(e->line, 0);
+
+        pages.columns = "address,duid,iaid";
+        pages.take = keep_lease;
+        pages.data = e->leases = json_object();
+        exit = pages_read(e->line, &pages);
     }
     return exit == CTL_DONE ? add_blocks_note(e) : exit;
 }

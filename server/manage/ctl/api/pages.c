@@ -1,0 +1,143 @@
+#include "server/manage/ctl/api/pages.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/where_query.h"
+#include "server/services/json/items.h"
+
+/* A page is parsed row by row, because its tree would take up to 100 MB. */
+
+enum { NEXT_MAX = 1024 }; /* enough for the cursor of any sort order */
+
+struct reading {
+    const struct pages *pages;
+    uint64_t n;           /* rows so far */
+    const char *next_key; /* the parameter that asks for the next page; NULL: there is none */
+    char next[NEXT_MAX];
+};
+
+/* Returns the text of the member @key among the @members of an object, or nothing. */
+static struct bytes value_of(struct bytes members, const char *key)
+{
+    char start[32];
+    const size_t n = (size_t)snprintf(start, sizeof start, "\"%s\":", key);
+    struct bytes member;
+
+    while (items_next(&members, &member)) {
+        if (bytes_equal(bytes_slice(member, 0, n), bytes_of_text(start))) {
+            return bytes_slice(member, n, SIZE_MAX);
+        }
+    }
+    return bytes_of_text("");
+}
+
+/* `next` is an offset, a cursor, or null. */
+static void read_next(struct reading *r, struct bytes text)
+{
+    json_t *next = json_loadb((const char *)text.at, text.n, JSON_DECODE_ANY, NULL);
+
+    r->next_key = json_is_integer(next) ? "offset" : json_is_string(next) ? "after" : NULL;
+    if (json_is_string(next)) {
+        (void)snprintf(r->next, sizeof r->next, "%s", json_string_value(next));
+    } else {
+        (void)snprintf(r->next, sizeof r->next, "%lld", (long long)json_integer_value(next));
+    }
+    json_decref(next);
+}
+
+static bool take_row(const struct pages *p, struct bytes text)
+{
+    if (p->take == NULL) {
+        return p->take_text(p->data, text);
+    }
+
+    json_t *row = json_loadb((const char *)text.at, text.n, 0, NULL);
+    const bool is_taken = row == NULL ? ctl_fail(0, "a row of the node's answer cannot be read")
+                                      : p->take(p->data, row);
+
+    json_decref(row);
+    return is_taken;
+}
+
+static bool is_at_limit(const struct reading *r)
+{
+    return r->pages->limit > 0 && r->n >= r->pages->limit;
+}
+
+static int take_page(struct reading *r, struct bytes body)
+{
+    struct bytes members, rows, row;
+
+    if (!items_open(body, '{', &members) ||
+        !items_open(value_of(members, r->pages->member), '[', &rows)) {
+        return ctl_fail(CTL_REFUSED, "the node's answer has no list of %s", r->pages->member);
+    }
+    read_next(r, rows.n == 0 ? bytes_of_text("null") : value_of(members, "next"));
+    for (; !is_at_limit(r) && items_next(&rows, &row); r->n++) {
+        if (!take_row(r->pages, row)) {
+            return CTL_REFUSED;
+        }
+    }
+    return CTL_DONE;
+}
+
+int pages_read(const struct ctl_line *line, const struct pages *p)
+{
+    char query[CTL_QUERY_MAX];
+    const struct node_request request = {
+        .socket = ctl_socket(line), .route = p->route, .query = query, .wants_bytes = true
+    };
+    struct reading r = { .pages = p };
+    int exit = CTL_DONE;
+
+    do {
+        struct node_response answer;
+
+        (void)snprintf(query, sizeof query, "%s", p->query == NULL ? "" : p->query);
+        if ((p->columns != NULL &&
+             !url_add_parameter(query, sizeof query, "columns", p->columns)) ||
+            (r.next_key != NULL && !url_add_parameter(query, sizeof query, r.next_key, r.next)) ||
+            !ctl_add_where(line, query, sizeof query)) {
+            return CTL_USAGE;
+        }
+        exit = node_call(&request, NULL, &answer);
+        if (exit == CTL_DONE) {
+            exit = take_page(&r, bytes_of(answer.bytes, answer.n_bytes));
+            node_response_deinit(&answer);
+        }
+    } while (exit == CTL_DONE && r.next_key != NULL && !is_at_limit(&r));
+    return exit;
+}
+
+struct printing {
+    FILE *to;
+    bool has_rows;
+};
+
+static bool print_row(void *data, struct bytes row)
+{
+    struct printing *p = data;
+
+    (void)fputs(p->has_rows ? ",\n" : "[\n", p->to);
+    p->has_rows = true;
+    return fwrite(row.at, 1, row.n, p->to) == row.n || ctl_fail(0, "the output cannot be written");
+}
+
+int pages_print_json(const struct ctl_line *line, struct pages p, FILE *to)
+{
+    struct printing printing = { .to = to };
+
+    p.columns = NULL;
+    p.take = NULL;
+    p.take_text = print_row;
+    p.data = &printing;
+
+    const int exit = pages_read(line, &p);
+
+    if (exit == CTL_DONE) {
+        (void)fputs(printing.has_rows ? "\n]\n" : "[]\n", to);
+    }
+    return exit;
+}
