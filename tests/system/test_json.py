@@ -33,7 +33,7 @@ COMMANDS = [
     ("dashboard --sign-out", {"ended"}),
     ("sign-in check", REFUSED),  # nor an identity provider
     ("lease list", {"address", "hw_address"}),
-    ("client list", {"id", "network"}),
+    ("client list", {"hw_address", "address"}),
     ("prefix list", set()),  # these nodes have no IPv6
     ("prefix set isp 2001:db8::/56", REFUSED),
     ("lease export", {"address", "expires_at_ms"}),

@@ -389,7 +389,8 @@ static int read_list(
     while (items_next(&entries, &one)) {
         json_error_t error;
         /* Some clients end their host name with a NUL. */
-        json_t *entry = bounded_load(one, JSON_ALLOW_NUL, BOUNDED_MESSAGE, &error);
+        json_t *entry =
+            bounded_load(one, JSON_ALLOW_NUL | JSON_DECODE_ANY, BOUNDED_MESSAGE, &error);
 
         if (entry == NULL) {
             note_syntax(in, text, one, &error);

@@ -162,6 +162,7 @@ add_library(admin STATIC
   leases/search_words.c
   leases/where.c
   machines/annotations.c
+  machines/brief.c
   machines/choose.c
   machines/find.c
   machines/routes.c

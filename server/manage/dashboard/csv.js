@@ -27,28 +27,17 @@ export function download(name, lines, type = "text/csv") {
   return { told: `${name} is saved.` };
 }
 
-// The list can be imported as reservations, so a static client has what is reserved for it.
-function withReservation(m) {
-  const r = m.reservations.find((one) => one.address && one.address === m.address) ?? m.reservations.find((one) => one.address) ?? m.reservations[0];
-  return { ...m, address: r?.address ?? m.address, leased_address: m.leases.find((l) => l.state === "bound")?.address,
-    hostname: r ? r.hostname : m.names.find((name) => /^[\w.-]+$/.test(name)), comment: r?.comment };
-}
-
-// Clients are paged by offset, so in the order of their last contact, one that renews meanwhile would be missed.
-const PAGED_ORDER = { sort: "address" };
+const FLAGS = { online: false, static: false, blocked: false };
 
 export const save = async (list, query) => {
   const columns = (COLUMNS[list] + (state.status.ipv6 ? OF_IPV6[list] : "") + LAST[list]).split(" "), lines = [`${columns}\r\n`];
-  for (let n = 0, page = {}; page;) {
-    const answer = await ask(`/v1/${list}?${new URLSearchParams({ ...query, ...page, limit: list === "leases" ? 10000 : 1000 })}`), rows = answer[list];
-    if (list === "machines" && rows.length < answer.total && query.sort?.endsWith("seen")) {
-      query = { ...query, ...PAGED_ORDER };
-      continue;
-    }
-    lines.push((list === "machines" ? rows.map(withReservation) : rows).map((row) => `${columns.map((c) => cellOf(row[c]))}\r\n`).join(""));
+  const path = list === "leases" ? "/v1/leases" : "/v1/machines:export";
+  for (let n = 0, page = list === "leases" ? { limit: 10000 } : {}; page;) {
+    const answer = await ask(`${path}?${new URLSearchParams({ ...query, ...page })}`), rows = answer[list];
+    lines.push(rows.map((row) => `${columns.map((c) => cellOf(row[c] ?? FLAGS[c]))}\r\n`).join(""));
     n += rows.length;
-    page = list === "leases" ? answer.next && { after: answer.next } : rows.length && n < answer.total && { offset: n };
-    tell(`Saving ${count(n)} of ${count(answer.total)}.`);
+    page = answer.next && { ...page, after: answer.next };
+    tell(`Saving ${count(n)} of ${count(answer.total ?? n)}.`);
   }
   return download(`${list}.csv`, lines);
 };

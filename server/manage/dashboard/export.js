@@ -6,9 +6,6 @@ import { at, button, h } from "./dom.js";
 import { forSpreadsheet } from "./spreadsheet.js";
 import { state } from "./state.js";
 import { act, explain } from "./tell.js";
-import { count } from "./words.js";
-
-const CLIENTS_MAX = 20000; // each page of that file walks all leases
 
 /** @returns {Promise<{told: string}>} */
 async function saveAll() {
@@ -45,16 +42,14 @@ function choice(label, purpose, work) {
 
 /**
  * @param {{search: string, network?: string, tag?: string}} filter of the list
- * @param {number} total its clients
  */
-export function askToExport(filter, total) {
+export function askToExport(filter) {
   const { search, network, tag } = filter;
   const leases = { ...search && { search }, ...network && { network }, ...tag && { tag },
     ...state.status.ipv6 && { family: "all" } };
   const which = search || network || tag ? " that this selection finds" : "";
   explain("Export a file",
-    total > CLIENTS_MAX ? h("p", {}, `To export this list, narrow it to ${count(CLIENTS_MAX)}.`)
-      : choice("This list", "A row for each of its clients.", () => save("machines", filter)),
+    choice("This list", "A row for each of its clients.", () => save("machines", filter)),
     choice("All reservations", "With all their fields, to edit and import again.", saveAll),
     choice("Leases", `A row for each lease${which}, with its times.`,
       () => save("leases", leases)),

@@ -104,7 +104,7 @@ export function render(data) {
       isNone && h("p", {}, total ? `${plural(total, "client")} asked in the last hour, and got none.` : `No client${search && " like that"} has been refused an address in the last hour.`)),
     !isNone && h("p", { class: "row" }, mayChange("operate") && [show !== "blocked" && [button("Reserve an address", () => reserve()), button("Import reservations", askToImport)], show === "blocked" && button("Add a block", () => askToBlock())],
       mayChange("operate") && total > 1 && button(`Change all ${count(total)}`, () => askToChangeAll(filter, total)),
-      button("Export", () => askToExport(filter, total)))),
+      button("Export", () => askToExport(filter)))),
     Object.keys(within).length > 0 && h("p", { class: "row" }, h("span", {}, "Only those", within.network && [" in ", link(within.network, to("networks", within.network))],
       within.tag && [" with the tag ", verbatim(within.tag)], "."), link("Show all", to("machines", { show, search }))),
     h("nav", { class: "tabs", "aria-label": "Show" }, Object.entries(TABS).map(tab)),

@@ -236,6 +236,26 @@ __attribute__((flatten)) static void consider(
     }
 }
 
+/* Returns the page of @c, or NULL when out of memory. It is empty if the query wants briefs. */
+static json_t *page_of(struct scan *s, const struct choice *c)
+{
+    if (s->query->briefs != NULL) {
+        uint32_t *groups = arena_array(&s->arena, c->n + 1, sizeof *groups);
+
+        for (size_t i = 0; groups != NULL && i < c->n; i++) {
+            groups[i] = c->at[i].group;
+        }
+        return groups != NULL && scan_write_briefs(s, groups, c->n) ? json_array() : NULL;
+    }
+
+    json_t *page = json_array();
+
+    for (uint64_t i = s->query->offset; i < c->n; i++) {
+        (void)json_array_append_new(page, scan_show(s, c->at[i].group));
+    }
+    return page;
+}
+
 json_t *scan_choose(struct scan *s)
 {
     uint32_t n = s->client_index->groups.n;
@@ -256,12 +276,9 @@ json_t *scan_choose(struct scan *s)
     }
     sort_and_cut(&c);
 
-    json_t *page = json_array();
+    json_t *page = page_of(s, &c);
     json_t *counts = json_object();
 
-    for (uint64_t i = s->query->offset; i < c.n; i++) {
-        (void)json_array_append_new(page, scan_show(s, c.at[i].group));
-    }
     for (unsigned i = 0; i < ARRAY_LENGTH(counted); i++) {
         json_int_t sum = 0;
 

@@ -61,6 +61,8 @@ struct machine_query {
     bool skips_history;
     uint64_t offset, limit;
     const struct machine_visitor *visitor; /* for the results on all pages; may be NULL */
+    FILE *briefs;     /* receives the results as flat rows, in place of `machines`; may be NULL */
+    off_t briefs_max; /* no further row is written once it has so many bytes */
     json_t *past;     /* receives the IDs of the results' latest history rows; may be NULL */
     json_t *networks; /* receives the first subnets that match the search; may be NULL */
 };

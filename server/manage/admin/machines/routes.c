@@ -1,6 +1,8 @@
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/memory.h"
 #include "base/own.h"
 #include "base/pasted.h"
 #include "server/config/values.h"
@@ -16,7 +18,7 @@
 
 /* The handlers of /v1/machines, /v1/waiting and /v1/search. */
 
-enum { PAGE_DEFAULT = 100, PAGE_MAX = 1000, FOUND_MAX = 8 };
+enum { PAGE_DEFAULT = 100, PAGE_MAX = 1000, FOUND_MAX = 8, EXPORT_BYTES_MAX = 128 << 20 };
 
 static void refuse(struct http_answer *answer, const char *detail)
 {
@@ -176,6 +178,42 @@ bool machines_visit(
                        (q.search != NULL && pasted_trim(bytes_of_text(q.search)).n > 0);
     json_decref(found);
     return is_found;
+}
+
+void api_export_machines(const struct http_request *request, struct http_answer *answer)
+{
+    struct machine_query q = { .limit = UINT32_MAX,
+                               .briefs_max =
+                                   memory_limit(EXPORT_BYTES_MAX, MEMORY_FOR_UNSENT_RESPONSES) };
+    char *text = NULL;
+    size_t size = 0;
+
+    if (!read_page(request, answer, &q) || !read_flags(request, answer, &q) ||
+        !read_families(request, answer, &q) || !read_order(request, answer, &q)) {
+        return;
+    }
+    q.briefs = open_memstream(&text, &size);
+    if (q.briefs == NULL) {
+        return;
+    }
+    (void)fputs("{\"machines\":[", q.briefs);
+
+    json_t *found = machines_find(request, answer, &q);
+    const bool is_whole = found != NULL && fputs("]}\n", q.briefs) >= 0;
+
+    json_decref(found);
+    if (fclose(q.briefs) != 0 || !is_whole) {
+        free(text);
+    } else if ((off_t)size >= q.briefs_max) {
+        free(text);
+        http_problem(
+            answer,
+            MHD_HTTP_CONTENT_TOO_LARGE,
+            "these are too many clients for one answer; select fewer, such as one network",
+            NULL);
+    } else {
+        http_answer_text(answer, text);
+    }
 }
 
 void api_list_waiting(const struct http_request *request, struct http_answer *answer)

@@ -169,6 +169,10 @@ int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX
  * when out of memory. */
 json_t *scan_choose(struct scan *s);
 
+/* brief.c: writes the @n machines of @groups to the query's `briefs`. Returns false when out of
+ * memory. */
+bool scan_write_briefs(struct scan *s, const uint32_t *groups, size_t n);
+
 /*
  * show.c: scan_show() creates the JSON of a machine on the page. scan_fill_in() then adds the
  * leases, reservations, blocks and labels of all of them, and returns 0, ERR_* or a query_outcome.

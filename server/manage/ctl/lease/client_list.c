@@ -1,3 +1,5 @@
+#include <string.h>
+
 #include "base/own.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/output/event_text.h"
@@ -7,25 +9,31 @@
 
 static const char *const headings[] = { "CLIENT", "ADDRESS", "NETWORK", "SEEN", "NAME" };
 
+static const char *first_of(const json_t *row, const char *one, const char *two, const char *three)
+{
+    return member_text(
+        row,
+        json_object_get(row, one) != NULL   ? one
+        : json_object_get(row, two) != NULL ? two
+                                            : three);
+}
+
 static void cells(const json_t *row, json_t **ret_cells)
 {
-    const json_t *address = json_object_get(row, "address");
+    const char *address = first_of(row, "leased_address", "address", "addresses6");
 
-    if (!json_is_string(address)) {
-        address = json_array_get(json_object_get(row, "addresses6"), 0);
-    }
-    ret_cells[0] = json_string(member_text(row, "id"));
-    ret_cells[1] = json_string(json_is_string(address) ? json_string_value(address) : "");
+    ret_cells[0] = json_string(first_of(row, "hw_address", "client_id", "duids"));
+    ret_cells[1] = json_stringn(address, strcspn(address, ","));
     ret_cells[2] = json_string(member_text(row, "network"));
     ret_cells[3] = row_time(row, "seen_at");
-    ret_cells[4] = json_string(member_text(row, "title"));
+    ret_cells[4] = json_string(first_of(row, "title", "name", "hostname"));
 }
 
 int ctl_client_list(const struct ctl_line *line)
 {
     static const struct listing_kind kind = {
-        .route = REQUEST(list_machines),
-        .query = "sort=address&limit=1000", /* this order stays while clients renew */
+        .route = REQUEST(export_machines),
+        .query = "sort=address",
         .member = "machines",
         .headings = headings,
         .n_columns = ARRAY_LENGTH(headings),
