@@ -29,8 +29,8 @@ import growth
 import ipv6
 import pairs
 import tail
-from servers import (KEA, KEAS, KEA_PAIR, PINGS, THREADS, Buffers, Lab, Leasehold, both_builds, clusters, make, measuring, median, ours,
-                     parser_of, percentile)
+from servers import (KEA, KEAS, KEA_PAIR, PINGS, THREADS, Buffers, Lab, Leasehold, both_builds, clusters, make, measuring,
+                     median, ours, parser_of, percentile)
 
 
 def everyone(options):

@@ -28,7 +28,8 @@ SERVERS = ("kea", "dhcpd", "dnsmasq")
 
 # The words of a job; after a `<`, those of the command that prepares it. `> FILE` keeps the output.
 COMMANDS = [
-    "status", "status --json", "verify", "events", "events --since 0 --limit 10000", "node list", "node invitations", "upgrade finish",
+    "status", "status --json", "verify", "events", "events --since 0 --limit 10000", "node list", "node invitations",
+    "upgrade finish",
     "lease list", "lease list --json", "lease list --where network=vlan-7", f"lease show {ADDRESS}", "prefix list",
     *(f"lease export --format {name}{family}" for name in ("kea", "isc", "rsc", "csv", "json") for family in ("", " --ipv6")),
     *(f"lease import {reads} leases --dry-run < lease export --format {writes} > leases"
@@ -45,13 +46,15 @@ COMMANDS = [
     f"block remove --address {net(3)}.251 < ?block add --address {net(3)}.251",
     "names list", "names hosts", "?names sync", f"names take name-{{serial}} {ADDRESS}", "names forward unbound",
     "?names server bind", "names key list",
-    "settings check network.yaml", "settings apply network.yaml --dry-run", "settings apply network.yaml --force", "settings show",
-    "settings history", "?settings diff network.yaml", "?settings radvd vlan-7", "settings address-key", "settings rollback 2 --force",
+    "settings check network.yaml", "settings apply network.yaml --dry-run", "settings apply network.yaml --force",
+    "settings show", "settings history",
+    "?settings diff network.yaml", "?settings radvd vlan-7", "settings address-key", "settings rollback 2 --force",
     *(f"?settings export {server}" for server in SERVERS),
     *(f"?import {server} theirs < ?settings export {server} > theirs" for server in SERVERS),
     "?import compare kea leases network.yaml < lease export --format kea > leases",
     "snapshot save backup --force", "snapshot inspect backup < snapshot save backup --force",
-    "snapshot revert backup --dry-run < snapshot save backup --force", "snapshot revert backup --force < snapshot save backup --force",
+    "snapshot revert backup --dry-run < snapshot save backup --force",
+    "snapshot revert backup --force < snapshot save backup --force",
     "account list", "token list", "notify list", "?sign-in show",
     *(f"sql select+*+from+{view} --format csv" for view in VIEWS),
 ]
@@ -64,7 +67,8 @@ REQUESTS = [
 
 # What is not timed: it does not read the campus, or one node cannot do it.
 WITHOUT_JOB = re.compile(r"""
-    (setup|init|join|serve|dashboard|trust|platform|probe|completion|help|pki|settings[ ]schema)\b | \w+[ ]/v1/(setup|access|trust)
+    (setup|init|join|serve|dashboard|trust|platform|probe|completion|help|pki|settings[ ]schema)\b
+  | \w+[ ]/v1/(setup|access|trust)
   | (account|token|sign-in|notify|names[ ]key|snapshot[ ](passphrase|missing))\b
   | \w+[ ]/v1/(invitations|sessions?|accounts|password|tokens|sign-in|receivers|notify|names/keys|snapshot/)
   | (node|recover|snapshot[ ]restore)\b | \w+[ ]/v1/(nodes/|join-tokens|recovery|backups/)  # need other nodes, or stop this one
@@ -111,6 +115,7 @@ def of(program):
     commands = re.findall(r"^  ([a-z-]+(?: [a-z-]+)*)(?:  |$)", listed, re.M)
     asked, sent = {(method, route) for method, path, _ in REQUESTS for _, route, _ in routes
                    if re.fullmatch(re.sub(r"{\w+}", "[^/]+", route), path.partition("?")[0])}, sent_routes()
-    forgotten = [f"{method} {path}" for method, path, name in routes if method != "GET" and (method, path) not in asked and name not in sent]
+    forgotten = [f"{method} {path}" for method, path, name in routes
+                 if method != "GET" and (method, path) not in asked and name not in sent]
     forgotten += [name for name in commands if not WITHOUT_JOB.match(name) and not any(job.name.startswith(name) for job in jobs)]
     return jobs, forgotten

@@ -19,7 +19,8 @@ PATIENCE_S = 900
 PAST = """with recursive number (n) as (select 1 union all select n + 1 from number where n < :ended)
     insert into lease_history (id, address, address_text, client_key, hw_type, hw_address, hw_address_text, node,
         started_at_ms, renewed_at_ms, ended_at_ms, reason)
-    select n, address(n), ip_text(address(n)), cast(x'01' || mac(n) as blob), 1, mac(n), mac_text(mac(n)), 1, :now, :now, :now, 'expired'
+    select n, address(n), ip_text(address(n)), cast(x'01' || mac(n) as blob), 1, mac(n), mac_text(mac(n)), 1,
+        :now, :now, :now, 'expired'
     from number"""
 
 Used = collections.namedtuple("Used", "seconds megabytes")
@@ -42,7 +43,8 @@ def reserved_mac(n, i):
 def network(n):
     hosts = "".join(f"          - {{address: {net(n)}.{10 + i}, hw-address: '{reserved_mac(n, i)}', hostname: fixed-{n}-{i}}}\n"
                     for i in range(IN_SETTINGS))
-    return (f"  - name: vlan-{n}\n    subnets:\n      - subnet: {net(n)}.0/24\n        pools: [{{range: {net(n)}.50-{net(n)}.249}}]\n"
+    return (f"  - name: vlan-{n}\n    subnets:\n      - subnet: {net(n)}.0/24\n"
+            f"        pools: [{{range: {net(n)}.50-{net(n)}.249}}]\n"
             f"        options: {{routers: [{net(n)}.1], domain-name-servers: [{LAN}.53]}}\n        reservations:\n{hosts}"
             f"    ipv6:\n      subnets: [{{subnet: 'fd00:{n:x}::/64', pools: [{{range: 'fd00:{n:x}::100-fd00:{n:x}::fff'}}]}}]\n")
 
@@ -88,11 +90,13 @@ class Site:
 
     def fill(self):
         self.write("network.yaml", self.lab.completed(
-            f"names: {{zone: campus.example}}\nlease-time: 1d\nnetworks:\n  - name: lan\n    subnets: [{{subnet: {LAN}.0/24}}]\n" +
+            f"names: {{zone: campus.example}}\nlease-time: 1d\n"
+            f"networks:\n  - name: lan\n    subnets: [{{subnet: {LAN}.0/24}}]\n" +
             "".join(map(network, self.networks))))
         self.command("settings", "apply", "network.yaml", "--force")
         self.write("hosts.csv", "address,hw_address,hostname\n" + "".join(
-            f"{net(n)}.{10 + i},{reserved_mac(n, i)},fixed-{n}-{i}\n" for n in self.networks for i in range(IN_SETTINGS, RESERVED)))
+            f"{net(n)}.{10 + i},{reserved_mac(n, i)},fixed-{n}-{i}\n"
+            for n in self.networks for i in range(IN_SETTINGS, RESERVED)))
         self.command("reservation", "import", "hosts.csv")
         self.write("made.json", json.dumps(list(self.leases())))
         self.command("lease", "import", "json", "made.json")
@@ -116,9 +120,9 @@ class Site:
         this large process would inherit its peak of memory."""
         with open(self.path(output), "w") as out, Inside(self.node.namespace):
             before = children_seconds()
-            done = subprocess.run(["/usr/bin/time", "-o", "used", "-f", "%M", self.program, *words], cwd=self.lab.folder, text=True,
+            done = subprocess.run(["/usr/bin/time", "-o", "used", "-f", "%M", self.program, *words], cwd=self.lab.folder,
                                   env={**os.environ, "LEASEHOLD_SOCKET": self.node.socket}, stdin=subprocess.DEVNULL, stdout=out,
-                                  stderr=subprocess.PIPE, timeout=PATIENCE_S)
+                                  stderr=subprocess.PIPE, text=True, timeout=PATIENCE_S)
         self.used.append(Used(children_seconds() - before, int(self.read("used").split()[-1]) // 1024))
         if done.returncode not in exits:
             raise RuntimeError(f"{' '.join(words)}: exit {done.returncode}: {done.stderr[-300:] or self.read(output)[-300:]}")

@@ -376,13 +376,15 @@ class KeaPair(Kea):
 
 def kea_hooks(host, hosts, mode, roles, timers):
     """The hooks for high availability of @host, which is one of @hosts."""
-    peers = [{"name": f"s{peer.number}", "url": f"http://{peer.address}:{KEA_PORT}/", "role": role} for peer, role in zip(hosts, roles)]
+    peers = [{"name": f"s{peer.number}", "url": f"http://{peer.address}:{KEA_PORT}/", "role": role}
+             for peer, role in zip(hosts, roles)]
     relationship = {"this-server-name": f"s{host.number}", "mode": mode, "peers": peers, **timers}
-    return [{"library": "libdhcp_lease_cmds.so"}, {"library": "libdhcp_ha.so", "parameters": {"high-availability": [relationship]}}]
+    return [{"library": "libdhcp_lease_cmds.so"},
+            {"library": "libdhcp_ha.so", "parameters": {"high-availability": [relationship]}}]
 
 
 def start_kea(lab, host, data, family, configuration):
-    """With its leases in the folder @data. The loader of its own release starts it, because its C library may be newer than ours."""
+    """With its leases in the folder @data. The loader of its own release starts it, because its C library may be newer."""
     libraries = next(KEA_FILES.glob("lib/*-linux-gnu"))
     leases = {"type": "memfile", "name": f"{data}/leases.csv", "lfc-interval": 0}
     with open(f"{host.folder}/kea.json", "w") as f:

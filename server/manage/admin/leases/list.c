@@ -79,7 +79,7 @@ static bool put_row(
     FILE *out, const struct found_lease *found, const struct lease_filter *f, json_t *dns_name)
 {
     struct row_writer w = row_begin(out);
-    char maker[OUI_VENDOR_MAX];
+    char registered[OUI_VENDOR_MAX];
 
     for (enum lease_column c = 0; c < LEASE_COLUMN_COUNT; c++) {
         if (!has_column(f, c, found->v6 == NULL ? LEASE_IPV4 : LEASE_IPV6)) {
@@ -97,12 +97,12 @@ static bool put_row(
     if (f->columns == 0 && (found->v6 != NULL || f->families != 0)) {
         row_put_literal(&w, "family", found->v6 == NULL ? "4" : "6");
     }
-    if (f->columns == 0 && oui_find(found->lease.hw_address, maker)) {
-        const struct bytes vendor = vendor_name_short(maker);
+    if (f->columns == 0 && oui_find(found->lease.hw_address, registered)) {
+        const struct bytes vendor = vendor_name_short(registered);
         char text[OUI_VENDOR_MAX];
 
         (void)snprintf(text, sizeof text, "%.*s", (int)vendor.n, (const char *)vendor.at);
-        row_put_text(&w, "maker", maker);
+        row_put_text(&w, "maker", registered);
         row_put_text(&w, "vendor", text);
     }
     return row_end(&w);

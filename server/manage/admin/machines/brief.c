@@ -143,7 +143,7 @@ static bool put_machine(struct briefs *b, uint32_t group)
     const struct machine *m = scan_machine(b->scan, group);
     const struct machine_summary f = scan_summary(b->scan, m);
     const struct bytes called = scan_called(m, &f);
-    char maker[OUI_VENDOR_MAX];
+    char registered[OUI_VENDOR_MAX];
 
     b->row = row_begin(b->scan->query->briefs);
     put_text(b, "name", f.name);
@@ -151,8 +151,8 @@ static bool put_machine(struct briefs *b, uint32_t group)
     put_cell(b, "hw_address", LEASE_CELL_COLONS, f.mac);
     if (f.mac.n == 0) {
         put_cell(b, "client_id", LEASE_CELL_HEX, f.client);
-    } else if (oui_find(f.mac, maker)) {
-        row_put_text(&b->row, "maker", maker);
+    } else if (oui_find(f.mac, registered)) {
+        row_put_text(&b->row, "maker", registered);
     }
     put_addresses(b, m, &f);
     put_leases6(b, group);

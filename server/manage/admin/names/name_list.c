@@ -12,7 +12,7 @@
 
 enum {
     SEARCH_MAX = 400,
-    COLUMNS_MAX = 200,
+    COLUMN_LIST_SIZE = 200,
     WHERE_MAX = 512 + WHERE_SQL_MAX + 4 * SEARCH_MAX, /* has the term twice, in hex */
 };
 
@@ -42,7 +42,8 @@ static void write_term(struct strbuf *sql, struct bytes term)
 /* Whether they exist is left to SQLite. */
 static bool are_columns(const char *text)
 {
-    return strlen(text) < COLUMNS_MAX && text[strspn(text, "abcdefghijklmnopqrstuvwxyz_,")] == '\0';
+    return strlen(text) < COLUMN_LIST_SIZE &&
+           text[strspn(text, "abcdefghijklmnopqrstuvwxyz_,")] == '\0';
 }
 
 /* Returns false, with 400 in @answer, if a query argument is invalid. */
@@ -98,7 +99,7 @@ void api_list_names(const struct http_request *request, struct http_answer *answ
 {
     struct page page = { .offset = 0 };
     struct rows rows;
-    char sql[WHERE_MAX + COLUMNS_MAX + 256];
+    char sql[WHERE_MAX + COLUMN_LIST_SIZE + 256];
     char next[32];
 
     if (!read_page(request, answer, &page)) {
