@@ -164,14 +164,14 @@ void relays_collect_lone(
     for (unsigned i = 0; i < status->service.n && !has_two && !arena->is_exhausted; i++) {
         has_two = evidence_count_relays(e, bytes_of_text(status->service.at[i].network), &p) > 1;
     }
-    for (unsigned i = 0; i < status->service.n && has_two; i++) {
+    for (unsigned i = 0; i < status->service.n && !arena->is_exhausted; i++) {
         struct status_service *s = &status->service.at[i];
 
-        if (s->relayed && !s->transit &&
+        if ((has_two || status->members.n == 2) && s->relayed && !s->transit &&
             evidence_count_relays(e, bytes_of_text(s->network), &p) == 1 &&
             has_reached_both(e, p, s)) {
-            s->only_relay = text_of(arena, p->key.relay);
             s->relay_may_be_down = may_be_down(status, s, p, exchanges_now(sources->exchanges));
+            s->only_relay = has_two || s->relay_may_be_down ? text_of(arena, p->key.relay) : NULL;
         }
     }
 }

@@ -17,7 +17,8 @@ void relays_add(
  * Sets `only_relay` and `relay_may_be_down` in `service`. Loop thread only.
  *
  * Two servers often run on the two routers that relay to them, so a server's failure takes a relay
- * along. Which one is unknown. A site whose networks all have one relay is built otherwise.
+ * along. Which one is unknown. A site whose networks all have one relay may be built otherwise,
+ * so a pair is told only while it lacks a server and has not heard that relay since.
  */
 void relays_collect_lone(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
