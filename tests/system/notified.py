@@ -15,7 +15,7 @@ Message = collections.namedtuple("Message", "node title text link items")
 
 
 class Cluster:
-    """Three nodes. The servers on their loopbacks stand for one receiver."""
+    """The servers on the nodes' loopbacks stand for one receiver."""
 
     def __init__(self, lab):
         self.lab, self.nodes = lab, lab.nodes
@@ -55,13 +55,13 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def cluster_with(notify):
-    with offline_ca_lab() as lab:
+def cluster_with(notify, nodes=3, settings=None):
+    with offline_ca_lab(nodes) as lab:
         cluster = Cluster(lab)
         try:
             for node in lab.nodes.values():
                 https.offer(node)
-            lab.start(network(), notify)
+            lab.start(settings or network(), notify)
             yield cluster
             no_crash(lab)
         finally:

@@ -12,6 +12,7 @@ from conftest import ask_for_text, network
 from lab import wait_for
 from notified import ONE_RECEIVER, URL, cluster_with
 from office import Page
+from pair import KEY, have_stock
 from rawclient import RawClient
 
 
@@ -42,6 +43,17 @@ def two_nodes_are_killed():
         c.expect("Quorum is back", 120)
         assert wait_for(lambda: len(c.servers[3].requests) >= 5, 30)  # two messages, and three heartbeats
         c.expect_no_more_than(2)
+
+
+def one_of_a_pair_is_killed():
+    with cluster_with(f"notify:\n  heartbeat: {URL}/ping\n", 2, "without-quorum: serve\n" + KEY + network()) as c:
+        assert have_stock(c.lab, 1) and wait_for(lambda: len(c.requests("/ping")) >= 2)
+        c.nodes[2].kill()
+        c.nodes[1].wait_until(lambda status: not status["majority"])
+        n_before = len(c.requests("/ping"))
+        assert RawClient(c.lab, c.lab.add_client("desk", None)).obtain()
+        assert wait_for(lambda: len(c.requests("/ping")) > n_before, 90, 0.2), c.status(1)["verdict"]
+        c.start(2)
 
 
 def the_nodes_are_partitioned():
@@ -117,8 +129,8 @@ def a_crowd_of_new_clients_arrives():
         assert reported() == 80
 
 
-SCENARIOS = [one_node_is_killed, two_nodes_are_killed, the_nodes_are_partitioned, the_nodes_are_upgraded_in_turn,
-             a_receiver_hangs, a_crowd_of_new_clients_arrives]
+SCENARIOS = [one_node_is_killed, two_nodes_are_killed, one_of_a_pair_is_killed, the_nodes_are_partitioned,
+             the_nodes_are_upgraded_in_turn, a_receiver_hangs, a_crowd_of_new_clients_arrives]
 
 
 @pytest.fixture(scope="module")

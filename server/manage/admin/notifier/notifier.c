@@ -19,6 +19,7 @@
 #include "server/manage/admin/notifier/saved.h"
 #include "server/manage/admin/notifier/told.h"
 #include "server/manage/admin/status/rogues.h"
+#include "server/manage/admin/status/verdict_tone.h"
 #include "server/services/notify/schedule/board.h"
 
 /* What the loop thread has to learn about a receiver or the heartbeat. */
@@ -379,14 +380,27 @@ static void serve_receivers(struct notifier *n, const struct call *call)
     }
 }
 
-/* Every node with quorum requests the URL, so the monitor raises its alarm only if none does. */
-static void serve_heartbeat(struct channel *c, const struct status *status)
+/* Without quorum, a node works for as long as its clients get addresses, as one of a pair does.
+ * @status has its verdict if it @is_judged. */
+static bool is_working(const struct status *status, bool is_judged)
+{
+    return status->majority ||
+           (is_judged && status->outage.serves && strcmp(status->verdict.tone, TONE_RED) != 0);
+}
+
+static bool is_heartbeat(const struct channel *c)
+{
+    return c->state == CHANNEL_OPEN && c->delivery.to.is_heartbeat;
+}
+
+/* Every working node requests the URL, so the monitor raises its alarm only if none does. */
+static void serve_heartbeat(struct channel *c, bool works)
 {
     struct delivery *d = &c->delivery;
     int64_t now_ms = monotonic_ms();
 
-    if (c->state == CHANNEL_OPEN && d->to.is_heartbeat && status->majority && !d->is_running &&
-        now_ms >= c->heartbeat_due_ms && pace_allows(&c->heartbeat_pace, true, now_ms)) {
+    if (is_heartbeat(c) && works && !d->is_running && now_ms >= c->heartbeat_due_ms &&
+        pace_allows(&c->heartbeat_pace, true, now_ms)) {
         c->heartbeat_due_ms = now_ms + NOTIFIER_HEARTBEAT_MS;
         delivery_start(d);
     }
@@ -424,14 +438,21 @@ static void tick(struct notifier *n)
     struct call *call = call_loop(n);
 
     if (call != NULL) {
-        bool has_receiver = false;
+        bool has_receiver = false, has_heartbeat = false;
 
         follow(n, &((const struct board_call *)call->input)->destinations);
         for (unsigned i = 0; i < BOARD_CHANNELS; i++) {
-            serve_heartbeat(&n->channels[i], call->status);
             has_receiver = has_receiver || is_receiver(&n->channels[i]);
+            has_heartbeat = has_heartbeat || is_heartbeat(&n->channels[i]);
         }
-        if (has_receiver && find_alerts(n, call)) {
+
+        const bool is_judged =
+            (has_receiver || (has_heartbeat && !call->status->majority)) && find_alerts(n, call);
+
+        for (unsigned i = 0; i < BOARD_CHANNELS; i++) {
+            serve_heartbeat(&n->channels[i], is_working(call->status, is_judged));
+        }
+        if (has_receiver && is_judged) {
             serve_receivers(n, call);
         }
     }
