@@ -42,6 +42,7 @@
  * - `fenced`: the id of that cluster, on an old node. The node then joins, and never bootstraps.
  * - `collisions`: how many clients the node had served without quorum when it was fenced, and for
  *   how long, for the alert `clients-may-collide`. The next start removes it.
+ * - `events`: those that waited for quorum at the last stop. The next start removes it.
  * - `standing-back`: the rival (PROTOCOL.md) for which the node serves nobody.
  * - `unheard`: the members that have been silent since before the node last began to serve.
  * - `start-failed`: the last start has just failed (server/app/failed_start.h); it may be deleted.

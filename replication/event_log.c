@@ -9,11 +9,15 @@
 #include "base/event.h"
 #include "base/log.h"
 
-enum { RING_SIZE = EVENT_LOG_WAITING_MAX + EVENT_LOG_CLIENTS_MAX };
+enum {
+    RING_SIZE = EVENT_LOG_WAITING_MAX + EVENT_LOG_CLIENTS_MAX,
+    ONSET_MS = 30000, /* of an outage */
+};
 
 struct waiting {
     enum event_kind kind;
     struct instant raised_at; /* monotonic */
+    bool is_resumed;          /* it was raised before this start */
     size_t n;
     char fields[EVENT_FIELDS_MAX];
     char author[AUTHOR_MAX + 1];
@@ -41,40 +45,65 @@ static bool follows_from_the_log(enum event_kind kind)
            kind == EVENT_LEVEL_RAISED;
 }
 
+static bool has_place(const struct event_log *r, enum event_kind kind)
+{
+    return kind == EVENT_NEW_CLIENT ? r->n_clients < EVENT_LOG_CLIENTS_MAX
+                                    : r->n - r->n_clients < EVENT_LOG_WAITING_MAX;
+}
+
 /* new-client has a rate limit at its source, and carries a count that must not be lost. With places
  * of its own, it also does not crowd out the warnings that a storm of clients causes. */
 static bool admits(struct event_log *r, enum event_kind kind, struct instant now)
 {
     unsigned suppressed = 0;
 
-    if (kind == EVENT_NEW_CLIENT) {
-        return r->n_clients < EVENT_LOG_CLIENTS_MAX;
-    }
-    return r->n - r->n_clients < EVENT_LOG_WAITING_MAX &&
-           log_limit_pass(&r->limit, now.ms, &suppressed);
+    return has_place(r, kind) &&
+           (kind == EVENT_NEW_CLIENT || log_limit_pass(&r->limit, now.ms, &suppressed));
+}
+
+static struct waiting *append(
+    struct event_log *r, enum event_kind kind, struct bytes fields, const char *author)
+{
+    struct waiting *w = &r->waiting[(r->first + r->n++) % RING_SIZE];
+
+    r->n_clients += kind == EVENT_NEW_CLIENT;
+    *w =
+        (struct waiting){ .kind = kind, .raised_at = r->ops.monotonic(r->ops.data), .n = fields.n };
+    memcpy(w->fields, fields.at, fields.n);
+    (void)snprintf(w->author, sizeof w->author, "%s", author == NULL ? "" : author);
+    return w;
 }
 
 static void on_event(void *data, enum event_kind kind, const char *fields)
 {
     struct event_log *r = data;
-    struct instant now = r->ops.monotonic(r->ops.data);
 
     if (follows_from_the_log(kind)) {
         return;
     }
-    if (!admits(r, kind, now)) {
+    if (!admits(r, kind, r->ops.monotonic(r->ops.data))) {
+        r->counters.dropped++;
+        return;
+    }
+    (void)append(r, kind, bytes_of_text(fields), r->author);
+}
+
+void event_log_resume(struct event_log *r, const struct event_log_waiting *e)
+{
+    enum event_kind kind = 0;
+
+    while (kind < EVENT_COUNT && strcmp(event_name(kind), e->kind) != 0) {
+        kind++;
+    }
+    if (kind == EVENT_COUNT || e->fields.n > EVENT_FIELDS_MAX || !has_place(r, kind)) {
         r->counters.dropped++;
         return;
     }
 
-    struct waiting *w = &r->waiting[(r->first + r->n++) % RING_SIZE];
+    struct waiting *w = append(r, kind, e->fields, e->author);
 
-    r->n_clients += kind == EVENT_NEW_CLIENT;
-    w->kind = kind;
-    w->raised_at = now;
-    w->n = strlen(fields);
-    memcpy(w->fields, fields, w->n);
-    (void)snprintf(w->author, sizeof w->author, "%s", r->author == NULL ? "" : r->author);
+    w->raised_at = instant_add_ms(w->raised_at, -e->age_ms);
+    w->is_resumed = true;
 }
 
 void event_log_raise_by(
@@ -116,8 +145,18 @@ static struct instant raised_at(const struct event_log *r, const struct waiting 
     int64_t age = r->ops.monotonic(r->ops.data).ms - w->raised_at.ms;
     const struct wall *wall = r->ops.wall(r->ops.data);
     struct instant now = wall_of(wall, r->ops.cluster_time(r->ops.data));
+    const struct instant raised = instant_add_ms(now, -age), at = wall_to_cluster(wall, raised);
+    const struct instant before = instant_add_ms(at, -1);
 
-    return instant_max(wall_to_cluster(wall, instant_add_ms(now, -age)), r->ops.earliest);
+    if (!w->is_resumed) {
+        return instant_max(at, r->ops.earliest);
+    }
+
+    /* A recovery skips the outage, so a time within it becomes its end. But what tells of the
+     * failure belongs to its beginning. */
+    const bool is_skipped = instant_before(raised, wall_of(wall, at));
+
+    return is_skipped && raised.ms - wall_of(wall, before).ms < ONSET_MS ? before : at;
 }
 
 /* After an outage of all nodes, what is stored before the displayed time is corrected keeps a date
@@ -170,6 +209,7 @@ bool event_log_waiting(const struct event_log *r, unsigned i, struct event_log_w
     *ret_event = (struct event_log_waiting){
         .kind = event_name(w->kind),
         .fields = bytes_of(w->fields, w->n),
+        .author = w->author,
         .age_ms = r->ops.monotonic(r->ops.data).ms - w->raised_at.ms,
     };
     return true;

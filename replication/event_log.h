@@ -35,7 +35,7 @@ struct event_log_ops {
     /* As store_wall() and wall_is_step_due(). */
     const struct wall *(*wall)(void *data);
     bool (*is_step_due)(void *data);
-    /* The cluster time of the last entry at this node's start. No event is dated before it. */
+    /* The cluster time of the last entry at this node's start. No new event is dated before it. */
     struct instant earliest;
 };
 
@@ -55,11 +55,15 @@ void event_log_tick(struct event_log *r);
 struct event_log_waiting {
     const char *kind;
     struct bytes fields;
+    const char *author; /* empty: none */
     int64_t age_ms;
 };
 
 /* Gets the queued event number @i; 0 is the oldest. Returns false if there are no more. */
 bool event_log_waiting(const struct event_log *r, unsigned i, struct event_log_waiting *ret_event);
+
+/* Queues an event that was waiting before this start. It is not logged or counted again. */
+void event_log_resume(struct event_log *r, const struct event_log_waiting *e);
 
 #define EVENT_LOG_COUNTERS(X)                               \
     X(relayed) /* events that this node wrote to the log */ \

@@ -69,6 +69,7 @@ static void restart(void *data)
 {
     app_service_stop(data); /* the next start may have no links to remove the address from */
     app_collisions_save(data);
+    app_events_save(data);
     process_restart(NULL);
 }
 
@@ -218,6 +219,7 @@ static void finish(struct app *a)
     if (a->udp6 != NULL) {
         udp6_drain(a->udp6);
     }
+    app_events_save(a);
     host_end_run(a->host);
     r = store_commit(a->store); /* first, because the other threads may be waiting for it */
     a->admin = admin_free(a->admin);
@@ -540,6 +542,7 @@ static int open_event_log(struct app *a)
     if (event_log_new(&a->event_log, &ops) != 0) {
         return APP_INTERNAL;
     }
+    app_events_resume(a);
     if (a->is_rebuilt) {
         event_raise(EVENT_DATABASE_REBUILT, "node=%u", a->file->value.node);
     }

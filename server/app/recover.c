@@ -173,6 +173,7 @@ void app_recover_tick(struct app *a)
         (long long)replica_alone_ms(host_replica(a->host)),
         a->recovery.is_for_now ? for_now_word : "",
         a->recovery.author);
+    app_events_save(a);
     host_end_run(a->host);
     process_restart(request);
 }

@@ -329,6 +329,10 @@ void app_collisions_save(struct app *a);
 void app_collisions_report(struct app *a);
 void app_collisions_gossip_fill(struct app *a, struct gossip *ret_gossip);
 
+/* event_file.c: keeps the events that wait for quorum over a stop, and queues them again */
+void app_events_save(struct app *a);
+void app_events_resume(struct app *a);
+
 /* networks.c: findings about how the interfaces match the networks */
 void app_networks_tick(struct app *a);
 

@@ -103,7 +103,7 @@ def test_the_step_is_offered_and_each_node_returns_to_its_place():
         assert "for-now=yes" in backup.ctl("events", "--type", "recovery-requested")
         assert wait_for(lambda: backup.sql("select fields from events where kind = 'peer-down'")[-1:] == [("peer=1 heard=no",)])
         told = [line["text"] for line in get(backup, "/v1/activity")["activity"] if "ode 1" in line["text"]]
-        assert told[0].endswith("confirmed that node 1 is off.") and told[1].startswith("Node 2 could not reach node 1"), told
+        assert told[0].endswith("confirmed that node 1 is off.") and "Node 1 became unreachable." in told[1:], told
         main.start()
         assert_whole(lab)
         assert main.ctl("settings", "show") == settings and is_recorded(main, guests)

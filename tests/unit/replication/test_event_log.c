@@ -125,6 +125,25 @@ TEST(what_is_raised_is_proposed_with_its_time)
     assert_int_equal(event_log_counters(relay)->relayed, 1);
 }
 
+TEST(what_waited_before_the_start_keeps_its_time_and_its_limit)
+{
+    struct event_log_waiting e = {
+        .kind = "peer-down", .fields = bytes_of_text("peer=3"), .author = "", .age_ms = 60000
+    };
+
+    for (unsigned i = 0; i < EVENT_LOG_WAITING_MAX + 1; i++) {
+        event_log_resume(relay, &e);
+    }
+    e.kind = "of-a-later-version";
+    event_log_resume(relay, &e);
+    assert_int_equal(event_log_counters(relay)->dropped, 2);
+    event_log_tick(relay);
+    assert_string_equal(end.kind, "peer-down");
+    assert_string_equal(end.fields, "peer=3");
+    assert_int_equal(end.raised_at.ms, 1700000001000 - 60000);
+    answer(OUTCOME_DONE);
+}
+
 TEST(what_is_raised_without_a_majority_waits_for_one_and_keeps_its_time)
 {
     end.is_alone = true;
@@ -135,6 +154,26 @@ TEST(what_is_raised_without_a_majority_waits_for_one_and_keeps_its_time)
     end.is_alone = false;
     event_log_tick(relay);
     assert_int_equal(end.raised_at.ms, 1700000001000);
+    answer(OUTCOME_DONE);
+}
+
+TEST(what_waited_before_a_recovery_is_dated_at_the_beginning_or_the_end_of_the_outage)
+{
+    const struct instant began = instant_add_ms(cluster_time(NULL), -1);
+    struct event_log_waiting e = { .kind = "peer-down", .fields = bytes_of_text(""), .author = "" };
+
+    end.wall.at[end.wall.n++] = (struct wall_period){ .since = began };
+    end.wall.at[end.wall.n++] =
+        (struct wall_period){ .since = cluster_time(NULL), .offset_ms = 3600000 };
+    e.age_ms = 3600000 - 4000;
+    event_log_resume(relay, &e);
+    e.age_ms = 1800000;
+    event_log_resume(relay, &e);
+    event_log_tick(relay);
+    assert_int_equal(end.raised_at.ms, began.ms);
+    answer(OUTCOME_DONE);
+    event_log_tick(relay);
+    assert_int_equal(end.raised_at.ms, began.ms + 1);
     answer(OUTCOME_DONE);
 }
 
@@ -244,7 +283,9 @@ int main(void)
     static const struct CMUnitTest tests[] = {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         CASE(what_is_raised_is_proposed_with_its_time),
+        CASE(what_waited_before_the_start_keeps_its_time_and_its_limit),
         CASE(what_is_raised_without_a_majority_waits_for_one_and_keeps_its_time),
+        CASE(what_waited_before_a_recovery_is_dated_at_the_beginning_or_the_end_of_the_outage),
         CASE(what_is_raised_after_a_power_cut_is_dated_after_it),
         CASE(a_time_that_nobody_corrects_holds_events_up_only_once),
         CASE(what_found_no_majority_is_proposed_again_in_its_order),

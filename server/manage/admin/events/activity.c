@@ -341,7 +341,7 @@ static bool is_unheard(const json_t *values)
     return event_is_kind(values, "peer-down") && json_object_get(values, "heard") != NULL;
 }
 
-/* The restart of a recovery loses the events that have waited for quorum, and the recovery records
+/* A crash before a recovery loses the events that have waited for quorum, and the recovery records
  * only when the quorum was lost. In a pair, that row then tells of the other node, which the
  * following request names. @list has event values, newest first. */
 static void name_lost_partners(json_t *list)
