@@ -15,6 +15,7 @@ enum serving_family { SERVING_IPV4, SERVING_IPV6, SERVING_FAMILIES };
 
 struct serving_node {
     uint32_t node;
+    const char *host; /* as status_host_of(); valid until the members change */
     bool is_self;
     bool is_voter;
     bool is_witness;

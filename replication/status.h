@@ -96,6 +96,7 @@ struct member {
     uint64_t database_used; /* bytes; 0: not reported */
     struct peer_https https;
     struct peer_profile profile;
+    bool has_namesake;        /* a server with a lower number has the same host name */
     bool is_leaving;          /* it is drained, or is shutting down on request */
     uint64_t receivers;       /* digest of its receivers of notifications; 0: not reported */
     uint64_t backup_saved_ms; /* wall time of its last scheduled backup; 0: none */
@@ -148,6 +149,13 @@ int status_network_of(const struct member *m, struct bytes name);
 struct status_times {
     struct instant monotonic, wall;
 };
+
+/* As replica_recall_host(). */
+void status_recall_host(struct status_table *t, uint32_t node, const char *name);
+
+/* Returns the host name of member @i for `delay-threshold`: NULL if it is unknown, and empty if a
+ * server with a lower number has the same. */
+const char *status_host_of(const struct status_table *t, unsigned i);
 
 /* Records the status message @s of member @i. Call it for this node too, before its status is
  * sent. */

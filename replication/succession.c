@@ -1,5 +1,6 @@
 #include "replication/leadership.h"
 #include "replication/replica_state.h"
+#include "storage/settings/threshold.h"
 
 /*
  * Leadership transfer (thesis 3.10): decides when the leader hands over to another node.
@@ -36,17 +37,13 @@ enum {
 static uint64_t cost_of(const struct replica *r, unsigned i)
 {
     const struct settings *settings = network_map_settings(store_map(r->store));
+    const char *host = status_host_of(&r->status, i);
     uint64_t cost = 0;
 
     for (unsigned k = 0; k < settings->n_networks; k++) {
         const struct network *network = &settings->networks[k];
-        uint32_t threshold = 0;
+        const uint32_t threshold = threshold_ms_of(network, r->status.members[i].node, host);
 
-        for (unsigned t = 0; t < network->n_thresholds; t++) {
-            if (network->thresholds[t].node == r->status.members[i].node) {
-                threshold = network->thresholds[t].ms;
-            }
-        }
         cost += status_is_open(&r->status, i, network->name) ? threshold : LEADERSHIP_UNSERVED_MS;
     }
     return cost;

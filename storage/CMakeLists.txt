@@ -64,6 +64,7 @@ add_library(lease STATIC
   settings/reservation_table.c
   settings/service_check.c
   settings/settings_check.c
+  settings/threshold.c
   settings/subnet_check.c
   state/displaced.c)
 target_link_libraries(lease PUBLIC codec dhcp dhcp6 base PRIVATE flags PkgConfig::ZSTD PkgConfig::CRYPTO)

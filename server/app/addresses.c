@@ -17,7 +17,7 @@
  * Each node gossips the addresses that its host has in the configured networks, on any interface.
  * The file `addresses` in the data directory stores them, in case a node is down while the others
  * start. Each line has a node number and an IP or MAC address, or "host" and the name by which
- * alerts then call that node.
+ * alerts and `delay-threshold` then call that node.
  */
 static const char file_name[] = "addresses";
 static const char host_word[] = "host ";
@@ -205,8 +205,19 @@ static void after_writing(uv_work_t *work, int status)
     ((struct app *)work->data)->is_writing_addresses = false;
 }
 
+/* The log may bring members that node.yaml does not list, so once at the start is not enough. */
+static void recall_hosts(struct app *a)
+{
+    for (const struct node_addresses *m = a->peer_addresses.at;
+         m < a->peer_addresses.at + MEMBERS_MAX && m->node != 0;
+         m++) {
+        replica_recall_host(host_replica(a->host), m->node, m->name);
+    }
+}
+
 void app_addresses_tick(struct app *a)
 {
+    recall_hosts(a);
     if (a->has_new_addresses && !a->is_writing_addresses) {
         a->written_addresses = a->peer_addresses;
         a->address_writer.data = a;
@@ -253,6 +264,7 @@ static void parse_address(void *data, uint32_t node, const char *rest)
 void app_addresses_open(struct app *a)
 {
     dir_read_node_lines(node_text(a->file->value.data), file_name, parse_address, a);
+    recall_hosts(a);
     for (unsigned i = 0; i < MEMBERS_MAX; i++) {
         const struct node_addresses *m = &a->peer_addresses.at[i];
         const struct former_node *f = lineage_node(store_lineage(a->store), m->node);

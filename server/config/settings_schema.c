@@ -99,7 +99,6 @@ static const struct word without_quorum_words[] = {
 const char settings_in_network[] = "it belongs in the network, or at the top of the file";
 static const char in_ipv6[] = "it belongs inside \"ipv6\" of the network";
 
-static const struct number_range node_range = { 1, UINT32_MAX };
 const struct number_range settings_kea_id_range = { 1, KEA_ID_MAX };
 const struct number_range settings_boot_file_length = { 1, MESSAGE_FILE_SIZE - 1 };
 const struct number_range settings_server_name_length = { 1, MESSAGE_SNAME_SIZE - 1 };
@@ -180,9 +179,7 @@ static const struct schema subnet_schema = {
 /* clang-format off */
 static const struct field threshold_fields[] = {
     { .name = "node",
-      .read = walk_read_number,
-      .offset = offsetof(struct threshold, node),
-      .detail = &node_range,
+      .read = settings_read_threshold_node,
       .is_required = true },
     { .name = "value",
       .read = walk_read_ms,

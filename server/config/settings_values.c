@@ -7,6 +7,7 @@
 #include "proto/option/text.h"
 #include "server/config/settings_values6.h"
 #include "server/config/values.h"
+#include "storage/settings/threshold.h"
 
 enum {
     LEASE_DEFAULT_S = 3600,
@@ -469,4 +470,25 @@ void times_complete(struct lease_times *times)
         &times->headroom,
         seconds_is_infinite(times->default_) ? (struct seconds){ 0 }
                                              : (struct seconds){ times->default_.value / 2 });
+}
+
+WALK_READER(settings_read_threshold_node)
+{
+    static const char expected[] =
+        "a host name up to its first dot, a node's number, or " THRESHOLD_OTHERS;
+    const char *text = walk_text(w, value, expected);
+    struct threshold *t = record;
+    uint64_t number = 0;
+
+    (void)f;
+    if (text == NULL) {
+        return;
+    }
+    if (values_parse_number(text, UINT32_MAX, &number) && number > 0) {
+        t->node = (uint32_t)number;
+    } else if (threshold_is_name(bytes_of_text(text))) {
+        t->host = walk_copy_text(w, text);
+    } else {
+        walk_not(w, value, "a node", expected);
+    }
 }

@@ -37,6 +37,7 @@ WALK_READER(settings_read_hw_type);         /* uint8_t */
 WALK_READER(settings_read_hostname);        /* struct bytes */
 WALK_READER(settings_read_comment);         /* struct bytes */
 WALK_READER(settings_read_limits);          /* struct network_limits */
+WALK_READER(settings_read_threshold_node);  /* of a struct threshold: `node` or `host` */
 WALK_READER(settings_read_tags);            /* struct bytes: space-separated tags or class names */
 WALK_READER(settings_read_server_id);       /* into a struct network */
 WALK_READER(settings_read_service);         /* struct ip4: a service address */

@@ -60,6 +60,9 @@ static uint32_t change_of(struct list l, unsigned k, const struct renumbering *r
 {
     const uint32_t to = thresholds_new_number(r, l.at[k].node);
 
+    if (l.at[k].node == 0) { /* it has a name */
+        return 0;
+    }
     for (unsigned i = 0; i < l.n; i++) {
         if (l.at[i].node == to && thresholds_new_number(r, to) == to) {
             return 0;

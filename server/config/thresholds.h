@@ -7,7 +7,7 @@
 /*
  * Lets `delay-threshold` follow a server that gets another number, as a successor does and the
  * nodes of a restored cluster do. Only the numbers change in the text of the settings, so comments
- * and layout stay.
+ * and layout stay. An entry with a host name needs no change.
  */
 struct renumbering {
     unsigned n;

@@ -4,6 +4,7 @@
 #include "base/err.h"
 #include "proto/peer.h"
 #include "storage/settings/problem_list.h"
+#include "storage/settings/threshold.h"
 
 /* Validation of a settings document: the entry point, the totals, and checks across networks. */
 
@@ -70,14 +71,22 @@ static void check_thresholds(struct problem_list *f, const struct network *n)
         return;
     }
     for (unsigned i = 0; i < n->n_thresholds; i++) {
-        uint32_t node = n->thresholds[i].node;
+        const struct threshold *t = &n->thresholds[i];
 
-        if (node == 0) {
+        if (t->node == 0 && t->host.n == 0) {
             problem_add(f, "a delay threshold of node 0: expected 1 or above");
+        } else if (t->host.n > 0 && (t->node != 0 || !threshold_is_name(t->host))) {
+            problem_add(f, "a delay threshold: expected either a number or a host name");
+            continue;
         }
-        for (unsigned other = 0; other < i; other++) {
-            if (n->thresholds[other].node == node) {
-                problem_add(f, "node %" PRIu32 " has two delay thresholds", node);
+        for (const struct threshold *other = n->thresholds; other < t; other++) {
+            if (t->node != 0 && other->node == t->node) {
+                problem_add(f, "node %" PRIu32 " has two delay thresholds", t->node);
+                break;
+            }
+            if (threshold_is_same_host(other->host, t->host)) {
+                problem_add(
+                    f, "%.*s has two delay thresholds", (int)t->host.n, (const char *)t->host.at);
                 break;
             }
         }

@@ -73,7 +73,7 @@ void lan_init(struct lan *l)
         .settings = { .options = { 2, global_options }, .n_networks = 3, .networks = l->networks }
     };
     for (uint32_t i = 0; i < 3; i++) {
-        l->thresholds[i] = (struct threshold){ i + 1, 0 };
+        l->thresholds[i] = (struct threshold){ .node = i + 1, .ms = 0 };
     }
     set_subnet(
         l,

@@ -56,8 +56,8 @@ void sample_settings_init(struct sample_settings *s)
     };
     s->options[0] = (struct option_value){ 3, false, bytes_of("\x0a\x00\x00\x01", 4), false };
     s->options[1] = (struct option_value){ 6, true, bytes_of("\x0a\x00\x00\x01", 4), false };
-    s->thresholds[0] = (struct threshold){ 1, 0 };
-    s->thresholds[1] = (struct threshold){ 2, 10000 };
+    s->thresholds[0] = (struct threshold){ .node = 1, .ms = 0 };
+    s->thresholds[1] = (struct threshold){ .node = 2, .ms = 10000 };
     s->lan[0] = subnet_of(0x0a000000, 24, s->lan_pools, 2);
     s->lan[0].reservations = s->reservations;
     s->lan[0].n_reservations = 2;

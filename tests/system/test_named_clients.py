@@ -59,7 +59,7 @@ def set_up(owner, first, second):
     owner.create_cluster()
     owner.upload("a.rsc", "b.rsc", files=FILES)
     owner.on("[id='choice-windows-1251']", lambda choice: choice.click())
-    owner.sees('address-lists=cameras of "Камера: ворота" (192.168.40.13)', "The next server that you add then answers only if")
+    owner.sees('address-lists=cameras of "Камера: ворота" (192.168.40.13)', "Every server but this one then answers only if")
     assert len(owner.driver.find_elements("css selector", ".gets.lacking")) == 1  # the guests, who have no DNS server
     assert owner.field("gw-b is the backup").is_selected()
     owner.answer("dns-192.168.20.0/24", "9.9.9.9")
@@ -82,7 +82,7 @@ def set_up(owner, first, second):
     owner.click("Open the dashboard")
     owner.sees("Sign out")
     settings = first.sh("leasehold settings show")
-    assert "{node: 2, value: 5s}" in settings and "domain-name-servers: {send: no}" in settings.partition("name: cameras")[2]
+    assert "{node: others, value: 5s}" in settings and "domain-name-servers: {send: no}" in settings.partition("name: cameras")[2]
 
 
 def see_the_phones(owner):

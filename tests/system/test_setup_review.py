@@ -180,7 +180,7 @@ def test_the_main_router_answers_first_and_the_backup_waits(office):
     main, backup = machine(office, 1, "192.168.1.2"), machine(office, 2, "192.168.1.3")
     page = founded(main)
     question = "delay-threshold b.rsc"
-    assert column(review(page, EXPORTS, answers={question: "b"}), "error")[question]
+    assert column(review(page, EXPORTS, answers={question: "b c"}), "error")[question]
     assert "delay-threshold" not in review(page, EXPORTS, answers={question: "none"})["settings"]
     both = {**EXPORTS, "a.rsc": EXPORTS["a.rsc"].replace(b"name=guest\n", b"name=guest delay-threshold=9s\n")}
     assert review(page, both, answers={"delay-threshold a.rsc": "1"})["settings"].count("{node: 1, value: 9s}") == 1
@@ -232,7 +232,7 @@ def test_the_command_reports_and_asks_the_same(office):
     assert b"you must wipe a node" in shown and b"expected yes or no" in shown, shown
     settings = second.sh("leasehold settings show")
     for part in ("routers: [192.168.1.1]", "routers: [192.168.20.1]", "[9.9.9.9]", "192.168.1.150-", "lease-time: 1d",
-                 "Бухгалтерия", "pair-serves-alone: yes", "{node: 2, value: 5s}"):
+                 "Бухгалтерия", "pair-serves-alone: yes", "{node: others, value: 5s}"):
         assert part in settings, settings
     assert "192.168.20.150" not in settings
 

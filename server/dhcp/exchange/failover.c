@@ -69,11 +69,11 @@ struct faster {
 
 static struct faster faster_in(const struct network *network, const struct serving_view *view)
 {
-    const uint32_t own = order_threshold(network, view->self);
+    const uint32_t own = order_threshold(network, view, view->self);
     struct faster found = { 0, 0 };
 
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
-        if (serving_is_server(n) && order_threshold(network, n->node) < own) {
+        if (serving_is_server(n) && order_threshold(network, view, n->node) < own) {
             found.any = found.any == 0 ? n->node : found.any;
             found.serving = found.serving == 0 && n->is_serving ? n->node : found.serving;
         }

@@ -245,7 +245,7 @@ function partsOf(schema, path, usual) {
       lists.push(value?.length > 0 && h("div", {}, h("h2", {}, part.title), itemsOf(part.items, here, within)));
       adds.push(adder(part.items, here));
     } else if (part.items?.properties) {
-      const inherited = key === "delay-threshold" && !value && listOf(usual[key]).map((one) => `node ${one?.node}: ${one?.value}`).join(", ");
+      const inherited = key === "delay-threshold" && !value && listOf(usual[key]).map((one) => `${isNaN(one?.node) ? "" : "node "}${one?.node}: ${one?.value}`).join(", ");
       folds.push(fold(part.title, here, () => [inherited && h("small", {}, `As usual: ${inherited}. A list here replaces that one.`),
         itemsOf(part.items, here, {}), adder(part.items, here)]));
     } else if (part.properties && isOften) {

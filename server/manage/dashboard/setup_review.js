@@ -68,15 +68,26 @@ function tableFields({ table }, { columnsOf, chooseColumns }) {
       before !== "" && button("Forget my choices", () => chooseColumns(table.file, ""), "plain"))];
 }
 
+/** @param {string} node its host name or number */
+const memberCalled = (node) => state.status.members
+  .find((/** @type {any} */ m) => m.host === node || String(m.node) === node);
+
+/** @param {string} node as in `delay-threshold` */
+function whoWaits(node) {
+  if (node === "others") return "Every server but this one";
+  const member = memberCalled(node);
+  if (!member) return "The next server that you add";
+  return member.self ? "This node" : nodeTitle(member.node);
+}
+
 /**
- * The node on a router may have the router's name, also if it is the one that was set up first.
+ * Of three routers, the suggestion is a number. But the router's node may have joined already.
  * @param {Question} q
  * @returns {string}
  */
 function suggestionOf({ backup, suggestion }) {
-  const twin = backup?.name
-    && state.status.members.find((/** @type {any} */ m) => m.host === backup.name);
-  return twin ? String(twin.node) : suggestion;
+  return suggestion !== "others" && backup?.name && memberCalled(backup.name)
+    ? backup.name : suggestion;
 }
 
 /** @param {Question} q */
@@ -95,14 +106,12 @@ export const presumedAnswers = (questions, given) => Object.fromEntries(question
 function backupCard(q, { answer }) {
   const { file, name = `The router of ${file}`, delay } = q.backup;
   const node = q.answer && q.answer !== "none" ? q.answer : suggestionOf(q);
-  const isThere = state.status.members.some((/** @type {any} */ m) => String(m.node) === node);
   const tick = h("input", { type: "checkbox", checked: q.answer === node });
   tick.onchange = () => answer({ [q.id]: tick.checked ? node : "none" });
-  const which = Number(node) === state.status.node ? "This node" : nodeTitle(Number(node));
   return h("div", { class: "question" },
     field(withNames(`${name} is the backup`, q.backup.name),
       { name: q.id.replace(" ", "-") }, tick),
-    h("p", {}, isThere ? which : "The next server that you add",
+    h("p", {}, whoWaits(node),
       ` then answers only if the main one is down, or a client has waited ${delay}.`),
     q.error && h("p", { class: "refusal" }, sentence(q.error)));
 }

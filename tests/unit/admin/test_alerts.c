@@ -378,6 +378,14 @@ TEST(a_node_that_is_cut_off_does_not_say_that_nobody_answers)
         "critical: this node has no quorum: no new client gets an address here\n");
 }
 
+TEST(settings_that_name_no_server_are_told)
+{
+    assert_string_equal(
+        alerts_with("'leader': 1", "'leader': 1, 'lost_threshold': 'gw-a'"),
+        "warning: `delay-threshold` names gw-a, which is no server of this cluster, so the servers "
+        "share the clients; enter the main server's host name\n");
+}
+
 TEST(a_lost_log_is_told_only_while_no_quorum_replaces_it)
 {
     assert_non_null(strstr(
@@ -563,7 +571,8 @@ TEST(every_kind_has_a_title_and_a_cure)
             status.alerts.at[0].intended,
             kind == ALERT_IS_HEADROOM_SHORT || kind == ALERT_IS_NO_FAILOVER ||
                 kind == ALERT_IS_RELAY_UNROUTED || kind == ALERT_IS_REPLIES_LOST ||
-                kind == ALERT_IS_RESERVATION_UNMET || kind == ALERT_IS_PARTNER_MISSING);
+                kind == ALERT_IS_RESERVATION_UNMET || kind == ALERT_IS_PARTNER_MISSING ||
+                kind == ALERT_IS_NO_MAIN_SERVER);
         json_decref(alerts);
     }
     arena_deinit(&arena);
@@ -732,6 +741,7 @@ int main(void)
         cmocka_unit_test(what_a_hook_has_missed_is_told_for_a_day),
         cmocka_unit_test(what_keeps_names_from_a_dns_server_is_told),
         cmocka_unit_test(a_node_that_is_cut_off_does_not_say_that_nobody_answers),
+        cmocka_unit_test(settings_that_name_no_server_are_told),
         cmocka_unit_test(a_lost_log_is_told_only_while_no_quorum_replaces_it),
         cmocka_unit_test(the_clients_that_a_returning_node_has_served_are_told),
         cmocka_unit_test(a_node_that_starts_has_nothing_critical_to_say),

@@ -658,6 +658,36 @@ TEST(a_network_inherits_what_it_does_without_quorum)
     assert_int_equal(n[2].spare, 0);
 }
 
+TEST(a_threshold_names_a_host_a_number_or_the_others)
+{
+#define WITH(list) \
+    "networks: [{name: a, subnets: [{subnet: 10.0.1.0/24}], delay-threshold: [" list "]}]\n"
+    CLEANUP(settings_file_freep)
+    struct settings_file *file =
+        parse(WITH("{node: gw-a, value: none}, {node: 2, value: 5s}, {node: others, value: 10s}"));
+
+    assert_non_null(file);
+
+    const struct threshold *t = file->value.networks[0].thresholds;
+
+    assert_true(t[0].node == 0 && bytes_equal(t[0].host, bytes_of_text("gw-a")));
+    assert_true(t[1].node == 2 && t[1].host.n == 0);
+    assert_true(t[2].ms == 10000 && bytes_equal(t[2].host, bytes_of_text("others")));
+
+    struct command c = { .kind = COMMAND_PUT_SETTINGS };
+
+    settings_file_put(file, bytes_of_text(""), &c.put_settings);
+    assert_int_equal(command_carried_level(&c), LEVEL_OF_NAMED_SERVERS);
+    assert_null(parse(WITH("{node: gw-a, value: none}, {node: GW-A, value: 1s}")));
+    assert_non_null(strstr(told(), "GW-A has two delay thresholds"));
+    assert_null(parse(WITH("{node: 10.0.1.2, value: 1s}")));
+    assert_non_null(strstr(told(), "expected a host name up to its first dot"));
+    assert_null(parse(WITH("{node: 0, value: 1s}")));
+    assert_null(parse(WITH("{node: -1, value: 1s}")));
+    assert_null(parse(WITH("{node: 4294967296, value: 1s}")));
+#undef WITH
+}
+
 TEST(networks_inherit_the_backup_role_the_probe_and_the_virtual_ip)
 {
     CLEANUP(settings_file_freep)
@@ -839,6 +869,7 @@ int main(void)
         cmocka_unit_test(a_list_where_a_mapping_belongs_is_told),
         cmocka_unit_test(what_is_read_can_be_encoded_and_decoded),
         cmocka_unit_test(a_network_inherits_what_it_does_without_quorum),
+        cmocka_unit_test(a_threshold_names_a_host_a_number_or_the_others),
         cmocka_unit_test(networks_inherit_the_backup_role_the_probe_and_the_virtual_ip),
         cmocka_unit_test(the_virtual_ip_of_one_network_does_not_change_the_others),
         cmocka_unit_test(a_virtual_ip_at_the_top_needs_a_network_that_has_no_other),

@@ -32,6 +32,7 @@ TEST(a_successor_gets_the_thresholds_at_the_top_and_in_the_networks)
     check(SETTINGS(WAITS(2, 10), WAITS(2, 3)), r, SETTINGS(WAITS(5, 10), WAITS(5, 3)));
     check(SETTINGS(WAITS(1, 10), WAITS(2, 3)), r, SETTINGS(WAITS(1, 10), WAITS(5, 3)));
     check(SETTINGS(WAITS(1, 10), ""), r, NULL);
+    check(SETTINGS(WAITS(others, 10), ""), (struct renumbering){ 1, { { 0, 5 } } }, NULL);
 }
 
 TEST(an_entry_of_its_own_goes_first)

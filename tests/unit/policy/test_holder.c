@@ -1,4 +1,5 @@
 #include "server/dhcp/policy/failover/holder.h"
+#include "server/dhcp/policy/failover/order.h"
 #include "support/test.h"
 
 static struct threshold thresholds[3];
@@ -11,10 +12,25 @@ static void scene(uint32_t self)
     network = (struct network){ .n_thresholds = 3, .thresholds = thresholds };
     view = (struct serving_view){ .self = self, .has_majority = true, .n = 3 };
     for (uint32_t i = 0; i < 3; i++) {
-        thresholds[i] = (struct threshold){ i + 1, 0 };
+        thresholds[i] = (struct threshold){ .node = i + 1, .ms = 0 };
         view.nodes[i] =
             (struct serving_node){ .node = i + 1, .is_self = i + 1 == self, .is_serving = true };
     }
+}
+
+/* The settings make @main_server the main one of gw-a, gw-b and gw-c. */
+static void name_main(const char *main_server)
+{
+    scene(1);
+    view.nodes[0].host = "gw-a";
+    view.nodes[1].host = "GW-B.example.net";
+    view.nodes[2].host = "gw-c";
+    for (unsigned i = 0; i < view.n; i++) {
+        view.nodes[i].is_voter = true;
+    }
+    thresholds[0] = (struct threshold){ .host = bytes_of_text("others"), .ms = 10000 };
+    thresholds[1] = (struct threshold){ .host = bytes_of_text(main_server) };
+    network.n_thresholds = 2;
 }
 
 TEST(the_lowest_threshold_has_it_then_the_lowest_id)
@@ -27,6 +43,39 @@ TEST(the_lowest_threshold_has_it_then_the_lowest_id)
     thresholds[1].ms = 20000;
     assert_int_equal(holder_of(&network, &view), 3);
     assert_false(holder_is_me(&network, &view, false));
+}
+
+TEST(a_threshold_goes_by_the_host_name_and_one_is_for_all_others)
+{
+    name_main("gw-b");
+    assert_int_equal(holder_of(&network, &view), 2);
+    assert_int_equal(order_threshold(&network, &view, 1), 10000);
+    assert_int_equal(order_threshold(&network, &view, 2), 0);
+    thresholds[network.n_thresholds++] = (struct threshold){ .node = 3, .ms = 20000 };
+    assert_int_equal(order_threshold(&network, &view, 3), 20000);
+    view.nodes[1].host = NULL;
+    assert_int_equal(order_threshold(&network, &view, 2), 10000);
+}
+
+TEST(a_threshold_is_lost_if_it_names_no_server_and_none_is_the_main_one)
+{
+    name_main("gw-b");
+    assert_null(order_lost_threshold(&network, &view));
+    view.nodes[1].is_witness = true;
+    assert_ptr_equal(order_lost_threshold(&network, &view), &thresholds[1]);
+    view.nodes[2].is_voter = false; /* one server is left */
+    assert_null(order_lost_threshold(&network, &view));
+
+    name_main("gw");
+    assert_ptr_equal(order_lost_threshold(&network, &view), &thresholds[1]);
+    view.nodes[2].host = NULL; /* it may be that one */
+    assert_null(order_lost_threshold(&network, &view));
+
+    thresholds[0] = (struct threshold){ .node = 2, .ms = 10000 };
+    thresholds[1] = (struct threshold){ .node = 4, .ms = 20000 };
+    assert_ptr_equal(order_lost_threshold(&network, &view), &thresholds[1]);
+    view.n = 2; /* node 1 is the main server, before node 4 joins */
+    assert_null(order_lost_threshold(&network, &view));
 }
 
 TEST(a_node_that_does_not_serve_or_cannot_is_passed_over)
@@ -140,6 +189,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_lowest_threshold_has_it_then_the_lowest_id),
+        cmocka_unit_test(a_threshold_goes_by_the_host_name_and_one_is_for_all_others),
+        cmocka_unit_test(a_threshold_is_lost_if_it_names_no_server_and_none_is_the_main_one),
         cmocka_unit_test(a_node_that_does_not_serve_or_cannot_is_passed_over),
         cmocka_unit_test(a_holder_keeps_it_until_its_heir_has_it),
         cmocka_unit_test(a_holder_gives_it_up_for_any_preferred_node),

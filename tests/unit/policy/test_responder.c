@@ -30,7 +30,7 @@ static void scene(uint32_t self, enum request_kind kind)
     };
     view = (struct serving_view){ .self = self, .has_majority = true, .n = 3 };
     for (uint32_t i = 0; i < 3; i++) {
-        thresholds[i] = (struct threshold){ i + 1, 0 };
+        thresholds[i] = (struct threshold){ .node = i + 1, .ms = 0 };
         view.nodes[i] = (struct serving_node){
             .node = i + 1, .is_self = i + 1 == self, .is_serving = true, .server_id = id_of(i + 1)
         };

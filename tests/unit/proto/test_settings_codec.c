@@ -84,8 +84,8 @@ static const struct subnet subnets[] = {
      }
 };
 static const struct threshold thresholds[] = {
-    { 1, 0     },
-    { 2, 10000 }
+    { .node = 1, .ms = 0     },
+    { .node = 2, .ms = 10000 }
 };
 static const struct network networks[] = {
     { .name = TEXT("lan"),
@@ -206,7 +206,9 @@ static void assert_same_network(const struct network *a, const struct network *b
     assert_true(bytes_equal(a->name, b->name));
     assert_int_equal(a->n_thresholds, b->n_thresholds);
     for (unsigned i = 0; i < a->n_thresholds; i++) {
-        assert_memory_equal(&a->thresholds[i], &b->thresholds[i], sizeof a->thresholds[i]);
+        assert_int_equal(a->thresholds[i].node, b->thresholds[i].node);
+        assert_int_equal(a->thresholds[i].ms, b->thresholds[i].ms);
+        assert_true(bytes_equal(a->thresholds[i].host, b->thresholds[i].host));
     }
     assert_int_equal(a->collapse, b->collapse);
     assert_int_equal(a->retry_step_ms, b->retry_step_ms);

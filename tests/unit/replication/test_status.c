@@ -40,6 +40,26 @@ TEST(members_are_sorted_by_id)
     assert_int_equal(status_index_of(&table, 9), -1);
 }
 
+TEST(a_host_name_is_recalled_until_it_is_heard_and_counts_for_one_server)
+{
+    const struct status_times now = { { 1000 }, { 1000 } };
+    struct peer_status s = { .gossip.host_name = bytes_of_text("gw.example.net") };
+
+    assert_null(status_host_of(&table, 0));
+    status_recall_host(&table, 1, "old");
+    assert_string_equal(status_host_of(&table, 0), "old");
+    status_record(&table, 0, &s, &now);
+    status_recall_host(&table, 1, "old");
+    status_recall_host(&table, 3, "gw");
+    (void)status_tick(&table, now.monotonic);
+    assert_string_equal(status_host_of(&table, 0), "gw.example.net");
+    assert_string_equal(status_host_of(&table, 2), "");
+    s.is_witness = true;
+    status_record(&table, 0, &s, &now);
+    (void)status_tick(&table, now.monotonic);
+    assert_string_equal(status_host_of(&table, 2), "gw");
+}
+
 TEST(a_list_without_this_node_or_with_one_twice_is_refused)
 {
     struct replica_config without = config, twice = config;
@@ -591,6 +611,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(members_are_sorted_by_id, fresh),
+        cmocka_unit_test_setup(
+            a_host_name_is_recalled_until_it_is_heard_and_counts_for_one_server, fresh),
         cmocka_unit_test_setup(a_list_without_this_node_or_with_one_twice_is_refused, fresh),
         cmocka_unit_test_setup(a_member_is_fresh_until_the_timeout, fresh),
         cmocka_unit_test_setup(wall_clocks_of_fresh_members_move_on, fresh),

@@ -3,9 +3,11 @@
 #include "server/dhcp/policy/failover/order.h"
 
 /* Returns whether node @a is preferred to node @b. */
-static bool is_before(const struct network *network, uint32_t a, uint32_t b)
+static bool is_before(
+    const struct network *network, const struct serving_view *view, uint32_t a, uint32_t b)
 {
-    const uint32_t of_a = order_threshold(network, a), of_b = order_threshold(network, b);
+    const uint32_t of_a = order_threshold(network, view, a),
+                   of_b = order_threshold(network, view, b);
 
     return of_a != of_b ? of_a < of_b : a < b;
 }
@@ -22,7 +24,7 @@ static const struct serving_node *first_of(
         if (!n->is_serving || n->cannot_hold_service) {
             continue;
         }
-        if (first == NULL || is_before(network, n->node, first->node)) {
+        if (first == NULL || is_before(network, view, n->node, first->node)) {
             first = n;
         }
     }
@@ -39,7 +41,7 @@ uint32_t holder_of(const struct network *network, const struct serving_view *vie
 static bool has_heir(const struct network *network, const struct serving_view *view)
 {
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
-        if (n->is_serving && n->holds_service && is_before(network, n->node, view->self)) {
+        if (n->is_serving && n->holds_service && is_before(network, view, n->node, view->self)) {
             return true;
         }
     }
@@ -70,7 +72,7 @@ enum holder_rival holder_rival(const struct network *network, const struct servi
     }
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
         if (n->is_indirect && n->holds_service &&
-            (n->is_unaware || is_before(network, n->node, view->self))) {
+            (n->is_unaware || is_before(network, view, n->node, view->self))) {
             return HOLDER_RIVAL_LIKELY;
         }
     }
@@ -82,7 +84,7 @@ unsigned holder_rank(const struct network *network, const struct serving_view *v
     unsigned rank = 0;
 
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
-        rank += serving_is_server(n) && is_before(network, n->node, view->self);
+        rank += serving_is_server(n) && is_before(network, view, n->node, view->self);
     }
     return rank;
 }

@@ -1,15 +1,57 @@
 #include "server/dhcp/policy/failover/order.h"
 
 #include "base/hash.h"
+#include "storage/settings/threshold.h"
 
-uint32_t order_threshold(const struct network *network, uint32_t node)
+uint32_t order_threshold(
+    const struct network *network, const struct serving_view *view, uint32_t node)
 {
-    for (unsigned i = 0; i < network->n_thresholds; i++) {
-        if (network->thresholds[i].node == node) {
-            return network->thresholds[i].ms;
+    const char *host = NULL;
+
+    for (unsigned i = 0; i < view->n; i++) {
+        host = view->nodes[i].node == node ? view->nodes[i].host : host;
+    }
+    return threshold_ms_of(network, node, host);
+}
+
+/* Returns whether several servers that vote have the lowest threshold among them. */
+static bool is_shared(const struct network *network, const struct serving_view *view)
+{
+    uint32_t lowest = UINT32_MAX;
+    unsigned n_lowest = 0;
+
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        const uint32_t ms = threshold_ms_of(network, n->node, n->host);
+
+        if (serving_is_server(n) && n->is_voter && ms <= lowest) {
+            n_lowest = ms < lowest ? 1 : n_lowest + 1;
+            lowest = ms;
         }
     }
-    return 0;
+    return n_lowest > 1;
+}
+
+static bool may_name_a_server(const struct threshold *t, const struct serving_view *view)
+{
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        const bool is_unknown = t->node == 0 && n->host == NULL;
+
+        if (serving_is_server(n) && (is_unknown || threshold_names(t, n->node, n->host))) {
+            return true;
+        }
+    }
+    return threshold_is_for_others(t);
+}
+
+const struct threshold *order_lost_threshold(
+    const struct network *network, const struct serving_view *view)
+{
+    for (unsigned i = 0; i < network->n_thresholds; i++) {
+        if (!may_name_a_server(&network->thresholds[i], view) && is_shared(network, view)) {
+            return &network->thresholds[i];
+        }
+    }
+    return NULL;
 }
 
 /* Rendezvous hashing: the node with the highest score for a client comes first. */
@@ -31,7 +73,7 @@ struct rank {
 
 static struct rank rank_of(const struct order *o, uint32_t node)
 {
-    return (struct rank){ order_threshold(o->network, node), score_of(o, node) };
+    return (struct rank){ order_threshold(o->network, o->view, node), score_of(o, node) };
 }
 
 static bool is_before(const struct rank *a, const struct rank *b)

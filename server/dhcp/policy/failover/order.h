@@ -52,7 +52,13 @@ bool order_waits_for(const struct order *o, const struct serving_node *node);
 int64_t order_waited(const struct network *network, int64_t claimed_ms, int64_t observed_ms);
 
 /* Returns the `delay-threshold` of @node in milliseconds, or 0 if none is set. */
-uint32_t order_threshold(const struct network *network, uint32_t node);
+uint32_t order_threshold(
+    const struct network *network, const struct serving_view *view, uint32_t node);
+
+/* Returns an entry of `delay-threshold` that names no server, if that leaves @network without a
+ * main server; or NULL. */
+const struct threshold *order_lost_threshold(
+    const struct network *network, const struct serving_view *view);
 
 /* Returns whether @node is serving in @view. */
 bool order_has(const struct serving_view *view, uint32_t node);

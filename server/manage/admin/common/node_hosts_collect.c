@@ -12,10 +12,7 @@ void node_hosts_collect(const struct admin_sources *sources, struct node_hosts *
 
     ret_names->n = 0;
     for (const struct replica_peer *p = peers; p < peers + n; p++) {
-        const struct node_addresses *last = peer_addresses_of(kept, p->node);
-        const bool is_unheard = p->profile.name[0] == '\0' && last != NULL;
-
-        node_hosts_add(ret_names, p->node, is_unheard ? last->name : p->profile.name, true);
+        node_hosts_add(ret_names, p->node, p->profile.name, true);
     }
     for (unsigned i = 0; kept != NULL && i < MEMBERS_MAX && kept->at[i].node != 0; i++) {
         node_hosts_add(ret_names, kept->at[i].node, kept->at[i].name, false);

@@ -61,6 +61,7 @@ static void add_key(struct strbuf *out, const char *field)
         { "default_s",                 "lease-time of a pool"                              },
         { "has_other_defaults",        "conflict-detection and service-address at the top" },
         { "headroom_s",                "headroom"                                          },
+        { "host",                      "a name in delay-threshold"                         },
         { "ignores_remote_id",         "remote-id-is-switch"                               },
         { "max_s",                     "max"                                               },
         { "min_s",                     "min"                                               },

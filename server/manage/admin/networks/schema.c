@@ -389,6 +389,7 @@ static const struct {
     { settings_read_prefix,             of_prefix         },
     { settings_read_range,              of_any_scalar     },
     { settings_read_service,            of_address        },
+    { settings_read_threshold_node,     of_any_scalar     },
     { settings_read_tags,               of_scalars        },
     { settings_read_names,              of_names          },
     { settings_read_zone,               of_any_scalar     },

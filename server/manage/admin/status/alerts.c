@@ -153,6 +153,10 @@ static void check_cluster(struct alerts *a, const struct status *status)
         alerts_raise(a, ALERT_IS_PARTNER_MISSING);
         alerts_about(a, 0, NULL, NULL);
     }
+    if (status->lost_threshold != NULL && status->majority && !expects_voter(status)) {
+        alerts_set_text(a, "named", status->lost_threshold);
+        alerts_raise(a, ALERT_IS_NO_MAIN_SERVER);
+    }
     if (status->settings_version > 0) {
         return;
     }

@@ -211,7 +211,10 @@ static void collect_family(struct scan *c, struct status_service *s)
 /* ---- Each network */
 
 static struct status_service service_of(
-    const struct status *status, struct arena *arena, const struct network *network)
+    const struct status *status,
+    struct arena *arena,
+    const struct network *network,
+    const struct serving_view *members)
 {
     char text[IP6_TEXT_MAX];
     struct status_service s = {
@@ -241,7 +244,7 @@ static struct status_service service_of(
             s.nodes.at[s.nodes.n++] = (struct status_turn){
                 .node = m->node,
                 .linked = status_lists(&m->links, s.network),
-                .threshold_ms = order_threshold(network, (uint32_t)m->node),
+                .threshold_ms = order_threshold(network, members, (uint32_t)m->node),
             };
             s.relayed &= !s.nodes.at[s.nodes.n - 1].linked;
         }
@@ -249,15 +252,31 @@ static struct status_service service_of(
     return s;
 }
 
+static void find_lost_threshold(
+    struct status *status,
+    struct arena *arena,
+    const struct network *network,
+    const struct serving_view *members)
+{
+    const struct threshold *t = order_lost_threshold(network, members);
+
+    if (t != NULL && status->lost_threshold == NULL) {
+        status->lost_threshold =
+            t->node == 0 ? status_text(arena, t->host) : status_print(arena, "node %u", t->node);
+    }
+}
+
 void service_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
     const struct settings *settings = network_map_settings(store_map(sources->store));
     struct scan c = { .sources = sources, .arena = arena, .status = status };
+    struct serving_view members;
 
+    replica_serving(sources->replica, bytes_of_text(""), &members);
     status->service.at = arena_array(arena, settings->n_networks + 1u, sizeof *status->service.at);
     for (unsigned i = 0; i < settings->n_networks && !arena->is_exhausted; i++) {
-        struct status_service s = service_of(status, arena, &settings->networks[i]);
+        struct status_service s = service_of(status, arena, &settings->networks[i], &members);
 
         c.network = &settings->networks[i];
         for (enum serving_family f = 0; f < SERVING_FAMILIES && !arena->is_exhausted; f++) {
@@ -266,6 +285,7 @@ void service_collect(
                 collect_family(&c, &s);
             }
         }
+        find_lost_threshold(status, arena, c.network, &members);
         s.awaits_relay = s.relayed && s.unused;
         status->service.at[status->service.n++] = s;
     }

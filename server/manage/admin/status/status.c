@@ -38,6 +38,7 @@
 #include "server/services/join/joining.h"
 #include "server/services/join/record.h"
 #include "storage/disk_free.h"
+#include "storage/settings/threshold.h"
 #include "storage/state/lineage.h"
 #include "storage/store_secrets.h"
 
@@ -206,9 +207,9 @@ static const struct udp6 *udp6_of(const struct admin_sources *sources)
     return sources->udp6 == NULL ? NULL : *sources->udp6;
 }
 
-static uint32_t threshold_of(const struct network *n, uint32_t node)
+static uint32_t threshold_of(const struct network *n, const struct serving_node *s)
 {
-    return n == NULL ? 0 : order_threshold(n, node);
+    return n == NULL ? 0 : threshold_ms_of(n, s->node, s->host);
 }
 
 /* Returns the lowest delay-threshold of the serving nodes, which `collapse` subtracts from all
@@ -218,7 +219,7 @@ static uint32_t fastest_of(const struct network *n, const struct serving_view *v
     uint32_t fastest = UINT32_MAX;
 
     for (unsigned i = 0; i < view->n; i++) {
-        uint32_t ms = threshold_of(n, view->nodes[i].node);
+        uint32_t ms = threshold_of(n, &view->nodes[i]);
 
         fastest = view->nodes[i].is_serving && ms < fastest ? ms : fastest;
     }
@@ -247,7 +248,7 @@ static void collect_servers(
     ALLOCATE_LIST(l, ret->nodes, view->n);
     for (unsigned i = 0; i < ret->nodes.n; i++) {
         const struct serving_node *s = &view->nodes[i];
-        uint32_t threshold = threshold_of(n, s->node);
+        uint32_t threshold = threshold_of(n, s);
 
         ret->nodes.at[i] = (struct status_server){
             .node = s->node,
@@ -281,7 +282,7 @@ static void collect_servers6(
     ALLOCATE_LIST(l, ret->nodes6, view.n);
     for (unsigned i = 0; i < ret->nodes6.n; i++) {
         const struct serving_node *s = &view.nodes[i];
-        uint32_t threshold = threshold_of(n, s->node);
+        uint32_t threshold = threshold_of(n, s);
 
         ret->nodes6.at[i] = (struct status_server6){
             .node = s->node,

@@ -1,14 +1,19 @@
-#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "server/config/values.h"
+#include "server/manage/admin/common/node_hosts.h"
 #include "server/manage/ctl/setup/question.h"
 #include "server/manage/ctl/setup/router_commands.h"
+#include "storage/settings/threshold.h"
 
 /* Asks which node takes the place of a router that waited for another (`delay-threshold`). Each
- * router may have been the backup in other networks. */
+ * router may have been the backup in other networks.
+ *
+ * The other nodes may not have joined yet, and their numbers depend on their order. So of two
+ * routers, the suggestion names only this host, and leaves the other one to `others`. */
 
 /* Returns how long @router waited in @network, unless the settings have their own delays. */
 static const char *delay_in(const struct plan *router, const struct network *network)
@@ -38,63 +43,121 @@ static const char *delay_in_all(const struct plan *router, const struct settings
     return first;
 }
 
-static void add_threshold(struct asking *a, const char *path, uint64_t node, const char *delay)
+/* The nodes that the answers so far have named, each with the router whose place it takes. */
+struct named {
+    char self[GOSSIP_HOST_NAME_MAX + 1]; /* what the settings call this node */
+    unsigned n;
+    const char *at[IMPORT_FILES_MAX];
+    const struct plan *routers[IMPORT_FILES_MAX];
+};
+
+static void name_self(struct named *named)
+{
+    struct node_hosts hosts = { .n = 0 };
+
+    (void)gethostname(named->self, sizeof named->self - 1);
+    node_hosts_add(&hosts, 1, named->self, true);
+
+    const char *host = node_hosts_find(&hosts, 1);
+    const bool is_usable = host != NULL && threshold_is_name(bytes_of_text(host)) &&
+                           strcmp(host, THRESHOLD_OTHERS) != 0;
+
+    (void)snprintf(named->self, sizeof named->self, "%s", is_usable ? host : "1");
+}
+
+static bool is_same_node(const char *a, const char *b)
+{
+    return a != NULL && threshold_is_same_host(bytes_of_text(a), bytes_of_text(b));
+}
+
+static void add_threshold(struct asking *a, const char *path, const char *node, const char *delay)
 {
     char value[QUESTION_VALUE_MAX];
 
-    (void)snprintf(value, sizeof value, "{node: %" PRIu64 ", value: %s}", node, delay);
+    (void)snprintf(value, sizeof value, "{node: %s, value: %s}", node, delay);
     question_append(a, path, value);
 }
 
-/* The nodes that the answers so far have named, each with the router whose place it takes. */
-struct named {
-    unsigned n;
-    uint64_t at[IMPORT_FILES_MAX];
-    const struct plan *routers[IMPORT_FILES_MAX];
-};
+/* Writes the list at @path. @delays has that of each named node, or NULL if it does not wait. */
+static void add_list(
+    struct asking *a, const char *path, const struct named *named, const char *const *delays)
+{
+    bool has_self = false, has_others = false;
+
+    for (unsigned k = 0; k < named->n; k++) {
+        has_self |= delays[k] != NULL && is_same_node(named->at[k], named->self);
+        has_others |= delays[k] != NULL && strcmp(named->at[k], THRESHOLD_OTHERS) == 0;
+    }
+    if (has_others && !has_self) {
+        add_threshold(a, path, named->self, "none");
+    }
+    for (unsigned k = 0; k < named->n; k++) {
+        if (delays[k] != NULL) {
+            add_threshold(a, path, named->at[k], delays[k]);
+        }
+    }
+}
 
 /* Writes the thresholds once, for later networks too, unless they differ between the networks. */
 static void let_wait(struct asking *a, const struct named *named)
 {
     const struct settings *s = a->settings;
-    bool are_alike = named->n > 0 && a->files->plan->has_top_keys;
+    const char *delays[IMPORT_FILES_MAX];
+    bool are_alike = a->files->plan->has_top_keys;
 
     for (unsigned k = 0; k < named->n; k++) {
-        are_alike = are_alike && delay_in_all(named->routers[k], s) != NULL;
+        delays[k] = delay_in_all(named->routers[k], s);
+        are_alike = are_alike && delays[k] != NULL;
     }
-    for (unsigned k = 0; k < named->n && are_alike; k++) {
-        add_threshold(a, "delay-threshold", named->at[k], delay_in_all(named->routers[k], s));
+    if (are_alike) {
+        add_list(a, "delay-threshold", named, delays);
+        return;
     }
-    for (unsigned k = 0; k < named->n && !are_alike; k++) {
-        for (unsigned i = 0; i < s->n_networks; i++) {
-            const char *delay = delay_in(named->routers[k], &s->networks[i]);
-            char path[QUESTION_PATH_MAX];
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        char path[QUESTION_PATH_MAX];
 
-            if (delay != NULL) {
-                (void)snprintf(path, sizeof path, "networks/%u/delay-threshold", i);
-                add_threshold(a, path, named->at[k], delay);
-            }
+        for (unsigned k = 0; k < named->n; k++) {
+            delays[k] = delay_in(named->routers[k], &s->networks[i]);
         }
+        (void)snprintf(path, sizeof path, "networks/%u/delay-threshold", i);
+        add_list(a, path, named, delays);
     }
 }
 
 static bool add_node(struct named *named, const char *text, const struct plan *router)
 {
     uint64_t node = 0;
-    bool is_good = values_parse_number(text, UINT32_MAX, &node) && node > 0;
+    bool is_good = threshold_is_name(bytes_of_text(text)) ||
+                   (values_parse_number(text, UINT32_MAX, &node) && node > 0);
 
     for (unsigned i = 0; i < named->n; i++) {
-        is_good = is_good && named->at[i] != node;
+        is_good = is_good && !is_same_node(named->at[i], text);
     }
     if (is_good) {
         named->routers[named->n] = router;
-        named->at[named->n++] = node;
+        named->at[named->n++] = text;
     }
     return is_good;
 }
 
+/* Returns the export of the router that this node stands for: the one with its host's name, or else
+ * the main one of several. A single export with a delay is the backup's. */
+static const struct import_file *own_router(
+    const struct asking *a, const struct named *named, unsigned n_routers)
+{
+    for (unsigned i = 0; i < a->files->n; i++) {
+        const struct import_file *file = &a->files->at[i];
+
+        if ((file == a->files->main || file->role == IMPORT_ROUTER) &&
+            is_same_node(router_commands_name(a->files, file), named->self)) {
+            return file;
+        }
+    }
+    return n_routers > 1 ? a->files->main : NULL;
+}
+
 static void ask(
-    struct asking *a, const struct import_file *file, unsigned node, struct named *named)
+    struct asking *a, const struct import_file *file, const char *node, struct named *named)
 {
     const struct plan *router = file->role == IMPORT_ROUTER ? file->router : a->files->plan;
     const char *delay = NULL;
@@ -114,10 +177,11 @@ static void ask(
             json_sprintf("The router of %s is a backup: delay-threshold=%s", file->name, delay),
         .text =
             "The node in its place can wait too, so that the main one answers first. While that is "
-            "down, it answers at once. The first node has the number 1, and the next that you add "
-            "has 2. With \"none\", or without an answer, the nodes share the clients.",
+            "down, it answers at once. Give its host name, or \"others\" for all nodes but this "
+            "one. "
+            "With \"none\", or without an answer, the nodes share the clients.",
         .label = "Node that waits",
-        .suggestion_take = json_sprintf("%u", node),
+        .suggestion_take = json_string(node),
         .is_optional = true,
     };
     const char *answer = question_add(a, &q);
@@ -136,8 +200,9 @@ static void ask(
     if (answer == NULL) {
         return;
     }
-    if (!add_node(named, answer, router) && strcmp(answer, "none") != 0) {
-        question_close(a, answer, "a node's number, another one for each router, or none");
+    if (strcmp(answer, "none") != 0 && !add_node(named, answer, router)) {
+        question_close(
+            a, answer, "a host name or number, another one for each router; others; or none");
         return;
     }
     question_close(a, answer, NULL);
@@ -148,14 +213,24 @@ void question_delays(struct asking *a)
     struct named named = { .n = 0 };
     unsigned n_routers = 1;
 
+    name_self(&named);
+    for (unsigned i = 0; i < a->files->n; i++) {
+        n_routers += a->files->at[i].role == IMPORT_ROUTER;
+    }
+
+    const struct import_file *own = own_router(a, &named, n_routers);
+    unsigned next = 2;
+
     a->is_main = true;
     for (unsigned i = 0; i < a->files->n; i++) {
-        if (a->files->at[i].role == IMPORT_ROUTER) {
-            ask(a, &a->files->at[i], ++n_routers, &named);
+        const struct import_file *file = &a->files->at[i];
+        char number[sizeof "4294967295"];
+
+        if (file != a->files->main && file->role != IMPORT_ROUTER) {
+            continue;
         }
-    }
-    if (a->files->main != NULL) { /* if it is the only export and has a delay, it is the backup's */
-        ask(a, a->files->main, n_routers > 1 ? 1 : 2, &named);
+        (void)snprintf(number, sizeof number, "%u", file == own ? 1 : next++);
+        ask(a, file, file == own ? named.self : n_routers > 2 ? number : THRESHOLD_OTHERS, &named);
     }
     let_wait(a, &named);
 }
