@@ -321,13 +321,17 @@ def fill(path):
                 pass
 
 
+def delete_database(node):
+    for ending in ("", "-wal", "-shm"):
+        if os.path.exists(node.database + ending):
+            os.remove(node.database + ending)
+
+
 @contextmanager
 def without_database(lab, node):
     """Killed, and its database deleted: it is rebuilt from snapshot and log."""
     node.kill(at_once=True)
-    for ending in ("", "-wal", "-shm"):
-        if os.path.exists(node.database + ending):
-            os.remove(node.database + ending)
+    delete_database(node)
     try:
         yield
     finally:

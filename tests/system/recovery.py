@@ -8,7 +8,7 @@ from conftest import LEASEHOLD
 
 
 def command(node, *words):
-    return [LEASEHOLD, "recover", *words, "--socket", node.socket]
+    return [node.lab.leasehold, "recover", *words, "--socket", node.socket]
 
 
 def recover(node, *words):

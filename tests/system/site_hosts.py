@@ -39,6 +39,7 @@ class Segment:
         self.dropping_pings = set()  # MAC addresses
         self.checking = {}  # by IPv4 address: the MAC address that has got it, and until when it checks it
         self.declined = []  # the address, the MAC address that has got it, and that of the frame which makes it decline
+        self.n_checked = 0
         self.gateway_mac = None  # from its last ARP message
         self.is_over = False
         self.thread = threading.Thread(target=self._listen, daemon=True)
@@ -78,6 +79,7 @@ class Segment:
             reply = Reply(frame[42:], None, None, 0)
             if reply.type == ACK and reply.ciaddr == "0.0.0.0":
                 self.checking[reply.yiaddr] = reply.chaddr, self.lab.now() + CHECK_S
+                self.n_checked += 1
         elif frame[12:14] == b"\x08\x06":
             address = socket.inet_ntoa(frame[28:32] if any(frame[28:32]) else frame[38:42])
             mac, until = self.checking.get(address, (None, 0))

@@ -26,6 +26,13 @@ LENDER_FAILS = "Its new clients may have to change their address"
 LONG_CUT = "Some DNS names may be missing"
 FIRST_MINUTE = "may first get a lease of one minute"
 
+# What the checks of the judge and the owner count, so that one that has seen nothing is noticed.
+CHECKS = ("leases that nobody else may have", "renews, owed an answer", "rebinds, owed an answer", "reboots, owed an answer",
+          "asks anew, owed an answer", "leases in SQL", "names in DNS", "hosts with their reserved address",
+          "reserved hosts that wait, and are explained", "hosts that the main server has to serve", "colours of the status",
+          "networks that were said to be served", "networks that were said to fail over", "items of messages",
+          "messages on the phone", "ACKs after which a host may decline")
+
 
 class Judge:
     def __init__(self, site):
@@ -104,6 +111,7 @@ class Judge:
     # -- what the hosts get
 
     def check_address(self, host, lease):
+        self.counts["leases that nobody else may have"] += 1
         users = [other for other in self.hosts if other is not host and other.address == lease.address]
         if users or lease.address in self.fixed:
             self.fault("an address has two hosts" if users else "a host gets a fixed address",
@@ -116,6 +124,7 @@ class Judge:
     def check_declines(self):
         """A frame of another host is no cause here, because check_address() finds an address that two have."""
         macs = {host.mac for host in self.hosts}
+        self.counts["ACKs after which a host may decline"] = sum(segment.n_checked for segment in self.site.segments.values())
         for segment in self.site.segments.values():
             while segment.declined:
                 address, mac, cause = segment.declined.pop(0)
@@ -226,6 +235,7 @@ class Judge:
         def is_told():
             return any(re.search(f"does not have its reserved .*{re.escape(host.reserved)}: ",
                                  node.ctl("who", host.mac.hex(":"), check=False)) for node in self.site.within_reach())
+        self.counts["reserved hosts that wait, and are explained"] += 1
         kind = "a reserved host lacks its address, and nobody says why"
         if kind not in self.faults and not wait_for(is_told):
             self.fault(kind, f"{host} instead of {host.reserved}")
@@ -250,6 +260,7 @@ class Judge:
             return [host for host in self.leased() if ((host.address, host.mac.hex(":")) if host.family == 4 else
                                                        (key_of(host.address), host.client.duid.hex())) not in rows]
         for node in self.site.nodes.values():
+            self.counts["leases in SQL"] += len(self.leased())
             if not wait_for(lambda: not missing(node)):
                 self.fault("SQL differs from the wire", f"node {node.number} lacks {missing(node)}")
                 return
@@ -272,12 +283,14 @@ class Judge:
         hosts = [host for host in hosts
                  if host.family == 4 and host.lease and host not in self.waits_since and not host.namesake]
         for node in self.site.within_reach() if hosts and "names" in self.site.features else ():
+            self.counts["names in DNS"] += len(hosts)
             if not wait_for(lambda: not wrong(node), interval=1):  # a node limits the rate of queries
                 names = [node.sql(f"select * from names where name like '{host.name}%'") for host in wrong(node)]
                 self.fault("a name is wrong", f"node {node.number} answers {wrong(node)}, and has {names}")
                 return
 
     def check_reserved(self):
+        self.counts["hosts with their reserved address"] += sum(host.address == host.reserved for host in self.leased())
         for host in self.waits_since:
             if host.is_on:
                 self.fault("a reserved host does not get its address back", f"{host} instead of {host.reserved}")
@@ -286,5 +299,8 @@ class Judge:
         """@newcomers have just got their first leases from a whole cluster."""
         nodes = dict(self.site.nodes[1].sql("select address, node from active_leases"))
         of_backup = [host for host in newcomers if nodes.get(host.address) != 1]
-        if "backup" in self.site.features and of_backup:
+        if "backup" not in self.site.features:
+            return
+        self.counts["hosts that the main server has to serve"] += len(newcomers)
+        if of_backup:
             self.fault("the backup answers beside the main server", f"it has served {of_backup}")

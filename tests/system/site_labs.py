@@ -2,12 +2,13 @@
 
 Both have the nodes in the network `lan`, and the VLANs `staff` and `later` behind dhcrelay. The gateway of each ends in .254.
 """
+import collections
 import contextlib
 import itertools
 import json
 import os
 import pathlib
-import re
+import signal
 import subprocess
 import time
 
@@ -63,23 +64,13 @@ add address=10.1.0.0/24 dns-server={LAN}.53 gateway=10.1.0.254
 
 
 class Manual:
-    """What the guides of a version tell a user to do, and promise him."""
+    """What FAILOVER.md of a version promises."""
 
     def __init__(self, docs):
-        self.failover, self.routeros = (pathlib.Path(docs, "guides", name).read_text() for name in ("FAILOVER.md", "ROUTEROS.md"))
+        self.failover = " ".join(pathlib.Path(docs, "guides", "FAILOVER.md").read_text().split())
 
     def says(self, sentence):
-        return sentence in " ".join(self.failover.split())
-
-    def has_at_top(self, key):
-        return re.search(rf"`{key}[^`]*` at the top", " ".join(self.failover.split())) is not None
-
-    def gateway_is_shared(self):
-        return re.search(r"/interface/veth/add .* gateway=(\S+)", self.routeros)[1] == "192.168.1.1"
-
-    def passes_ping_replies(self):
-        return re.search(r"/ip/firewall/filter/add chain=forward action=accept protocol=icmp icmp-options=0:0 "
-                         r"dst-address=192.168.1.2-192.168.1.3", self.routeros) is not None
+        return sentence in self.failover
 
 
 def network_block(name):
@@ -105,6 +96,8 @@ class Site(UsualLab):
         super().__init__(leasehold, n_nodes, families="46")
         self.manual, self.features, self.skipped_s = manual, features, 0
         self.cuts, self.blocked = set(), set()  # pairs of nodes, and nodes
+        self.paused_at = {}                     # by node: since when its clocks stand still
+        self.lost_s = collections.Counter()     # by node: for how long they have done so before
         self.has_relay = True
         self.survivor = None  # it goes on alone, and the others have old data
 
@@ -164,7 +157,7 @@ class Site(UsualLab):
             text += f"names: {{zone: {ZONE}}}\n"
         if "classes" in self.features:
             text += f"classes: [{{name: phones, match: {{vendor-class: phone}}, options: {{ntp-servers: [{PHONE_SERVER}]}}}}]\n"
-        if "virtual IP" in self.features and self.manual.has_at_top("service-address"):
+        if "virtual IP" in self.features:
             text += f"service-address: {VIRTUAL}\n"
         return text
 
@@ -176,8 +169,6 @@ class Site(UsualLab):
         if "IPv6" in self.features:
             delegation = f"{{prefix: '2001:db8:{8 + list(NETWORKS).index(name):x}000::/48', length: 56}}"
             text = after(text, head, f"  ipv6: {{subnets: [{{subnet: '{prefix6}:/64'}}], delegation: [{delegation}]}}\n")
-        if "virtual IP" in self.features and not self.manual.has_at_top("service-address"):
-            text = after(text, head, f"  service-address: {prefix}.5\n")
         return text
 
     def add_later_network(self):
@@ -192,6 +183,9 @@ class Site(UsualLab):
     def servers(self):
         return [node for node in self.nodes.values() if not node.is_witness]
 
+    def runs(self, node):
+        return node.is_running() and node not in self.paused_at
+
     def reach(self, one, other):
         return one is other or not ({one, other} & self.blocked or frozenset((one, other)) in self.cuts)
 
@@ -200,8 +194,8 @@ class Site(UsualLab):
 
     def should_have_quorum(self, node):
         if self.survivor:
-            return node is self.survivor and node.is_running()
-        return node.is_running() and 2 * len(self.side_of(node)) > len(self.nodes)
+            return node is self.survivor and self.runs(node)
+        return self.runs(node) and 2 * len(self.side_of(node)) > len(self.nodes)
 
     def is_in_touch(self, node):
         """Whether it has quorum for certain. Of two nodes that reach only a third, one does not hear the leader."""
@@ -217,7 +211,7 @@ class Site(UsualLab):
 
     def within_reach(self):
         """The servers that run and hear the clients."""
-        return [node for node in self.servers() if node.is_running() and node not in self.blocked]
+        return [node for node in self.servers() if self.runs(node) and node not in self.blocked]
 
     # -- time
 
@@ -230,8 +224,12 @@ class Site(UsualLab):
             for node in self.awake():
                 stack.enter_context(faults.stopped(self, node))
             for node in self.nodes.values():
-                faults.set_skew(node, int(self.skipped_s * 1000))
+                faults.set_skew(node, int((self.skipped_s - self.lost_s[node]) * 1000))
         self.settle(events=False)
+
+    def set_behind(self, node, seconds):
+        """Sets the wall clock of @node, whatever it has lost in pauses."""
+        faults.set_behind(node, int((seconds - self.lost_s[node]) * 1000))
 
     def settle(self, events=True):
         """Only nodes that all hear each other come to rest. Across a cut it is enough that they serve."""
@@ -254,6 +252,24 @@ class Site(UsualLab):
         self.set_ports({"lan": node.ports["lan"]}, is_on and node not in self.blocked)
         if is_on and not node.is_running():
             node.start()
+
+    def pause(self, node):
+        """As a hypervisor does: its kernel is silent too, and its clocks stand still."""
+        node.signal(signal.SIGSTOP)
+        self.paused_at[node] = self.now()
+        self.set_ports({"lan": node.ports["lan"]}, False)
+
+    def resume(self, node):
+        self.lost_s[node] += self.now() - self.paused_at.pop(node)
+        faults.set_skew(node, int((self.skipped_s - self.lost_s[node]) * 1000))
+        if "time server" in self.features:
+            self.set_behind(node, 0)
+        self.set_ports({"lan": node.ports["lan"]}, True)
+        node.signal(signal.SIGCONT)
+
+    def lose_database(self, node):
+        self.power(node, False)
+        faults.delete_database(node)
 
     def go_on_alone(self, node):
         for_now.go_on_alone(node)
@@ -289,9 +305,8 @@ class Routers(Site):
         super().__init__(leasehold, manual, features, 2)
 
     def add_routers(self):
-        has_rule = "own gateways" in self.features and self.manual.passes_ping_replies()
-        is_shared = self.manual.gateway_is_shared() and not has_rule
-        rule = f"icmp type echo-reply ip daddr {LAN}.1-{LAN}.2 accept" if has_rule else ""
+        is_shared = "own gateways" not in self.features
+        rule = "" if is_shared else f"icmp type echo-reply ip daddr {LAN}.1-{LAN}.2 accept"
         self.routers, self.powered, self.master = {}, set(self.nodes.values()), None
         for node, name, own in zip(self.nodes.values(), ("gw-a", "gw-b"), (251, 252)):
             self.routers[node] = namespace, _ = self.add_box(name, own, True)
@@ -369,12 +384,8 @@ class Campus(Site):
         self.wait_until_serving()
 
     def with_features_at_top(self, text):
-        """An older manual has these keys only in the networks that exist."""
         if "backup" in self.features:
-            entry = f"delay-threshold: {BACKUP}\n"
-            text = text + entry if self.manual.has_at_top("delay-threshold") else after(text, "- name: staff\n", "  " + entry)
-        if "relay to the virtual IP" in self.features and not self.manual.has_at_top("service-address"):
-            text = after(text, "- name: lan\n", f"  service-address: {VIRTUAL}\n")
+            text += f"delay-threshold: {BACKUP}\n"
         return super().with_features_at_top(text)
 
     def power_relay(self, is_on):

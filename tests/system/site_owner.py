@@ -69,6 +69,7 @@ class Owner:
         self.judge.note(f"webhook of node {message['node']}: {message['title']} {message['items']}")
         self.items.append(message["items"])
         for item in message["items"]:
+            self.judge.counts["items of messages"] += 1
             if not self.is_true(self.site.nodes[message["node"]], item, message):
                 self.judge.fault("a message is untrue", f"{item} in {message}")
         return 200, {}, "ok"
@@ -165,6 +166,7 @@ class Owner:
                                   f"{status['verdict']['clients']} {[alert['title'] for alert in status['alerts']]} "
                                   f"{[(r['reason'], r['hw_address'], r['node']) for r in status['verdict']['refused']]}")
             judge.note(f"node {node.number} is {status['verdict']['tone']}: {status['verdict']['clients']}")
+            judge.counts["colours of the status"] += 1
             claimed |= self.claims(status, networks)
         unserved = (claimed | self.promised) - self.served_in(sorted(claimed | self.promised))
         if unserved & claimed:

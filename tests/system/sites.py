@@ -23,13 +23,12 @@ import sys
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from conftest import ROOT, no_crash  # noqa: E402
 import chance  # noqa: E402
-import faults  # noqa: E402
 from dhcp6 import duid_uuid  # noqa: E402
 from lab import wait_for  # noqa: E402
 from rawclient import new_mac  # noqa: E402
 from relayed import sub_options  # noqa: E402
 from site_hosts import Host4, Host6  # noqa: E402
-from site_judge import FULL, NONE, Judge  # noqa: E402
+from site_judge import CHECKS, FULL, NONE, Judge  # noqa: E402
 from site_labs import LEASE_S, SITES, built  # noqa: E402
 from site_owner import Owner  # noqa: E402
 
@@ -38,13 +37,14 @@ FEATURES = ("backup", "virtual IP", "classes", "IPv6", "names", "fixed addresses
 AT_THE_TOP = {"backup", "virtual IP", "classes", "names"}  # the features that need a key beside `networks`
 CHOICES = {"routers": ("own gateways", "time server", "forgotten relay"),
            "campus": ("witness", "relay to the virtual IP", "time server", "nothing but networks")}
-FAILURES = {"routers": ("kill", "power cut", "cut off", "blocked port", "both in turn", "power cut of the site",
-                        "off for now"),
-            "campus": ("kill", "power cut", "cut off", "one line cut", "blocked port", "two down", "long outage",
-                       "two down with the relay", "power cut of the site", "off for now")}
+SINGLE_FAILURES = ("kill", "power cut", "lost database", "paused", "cut off", "one line cut", "blocked port")
+OFF_FOR_NOW = ("off for now", "off for now, with a lost database", "off for now, and only paused")
+FAILURES = {"routers": (*(kind for kind in SINGLE_FAILURES if kind != "one line cut"), "both in turn", "power cut of the site",
+                        *OFF_FOR_NOW),
+            "campus": (*SINGLE_FAILURES, "two down", "long outage", "two down with the relay", "power cut of the site",
+                       *OFF_FOR_NOW)}
 PARTNER_WAIT_S = 45
 LEFT_BY_RUSH = 3  # addresses
-SINGLE_FAILURES = ("kill", "power cut", "cut off", "one line cut", "blocked port")
 
 
 def features_of(kind, draw):
@@ -195,6 +195,10 @@ class Story:
             self.does(f"{name} is killed", node.kill, True)
         elif kind == "power cut":
             self.does(f"{name} loses power", site.power, node, False)
+        elif kind == "lost database":
+            self.does(f"{name} loses power and its database", site.lose_database, node)
+        elif kind == "paused":
+            self.does(f"{name} is paused", site.pause, node)
         elif kind == "blocked port":
             self.does(f"the port of {name} is blocked", site.block, node, True)
         else:
@@ -222,7 +226,7 @@ class Story:
         site = self.site
         if "time server" not in site.features and self.draw.random() < 0.5:
             days = self.draw.choice((1, 400))
-            self.does(f"the clock of node {node.number} is {days} days behind", faults.set_behind, node, days * 86400000)
+            self.does(f"the clock of node {node.number} is {days} days behind", site.set_behind, node, days * 86400)
             self.owner.expects_news()
         self.does(f"node {node.number} boots", site.power, node, True)
         self.owner.expects_news()
@@ -248,12 +252,17 @@ class Story:
             self.lasts(5, 45)
         self.boot(last)
 
-    def fail_for_now(self):
-        """The owner lets the last server go on alone. Later the whole site loses power, and boots in any order."""
+    def fail_for_now(self, kind):
+        """The owner lets the last server go on alone. Hours later the old nodes return, and one of them may restart."""
         site, judge, survivor = self.site, self.judge, self.draw.choice(self.site.servers())
         old = [node for node in site.nodes.values() if node is not survivor]
         for node in old:
-            self.does(f"node {node.number} loses power", site.power, node, False)
+            if kind == "off for now, and only paused":
+                self.does(f"node {node.number} is paused", site.pause, node)
+            elif kind == "off for now, with a lost database":
+                self.does(f"node {node.number} loses power and its database", site.lose_database, node)
+            else:
+                self.does(f"node {node.number} loses power", site.power, node, False)
         self.lasts(10)
         self.does(f"node {survivor.number} goes on alone", site.go_on_alone, survivor)
         self.owner.expects_news()
@@ -262,6 +271,23 @@ class Story:
         self.lasts(70, 150)
         judge.all_act([self.add(Host4, "staff", "guest") for _ in range(25)])
         self.send_guests_home()
+        served = self.resume_all() if site.paused_at else self.boot_all_anew(survivor, old)
+        self.does("the old nodes rejoin", site.take_old_nodes_in)
+        judge.check_collisions_told(survivor, served)
+        if self.draw.random() < 0.7:
+            self.restart_after_rejoin(self.draw.choice(old))
+            judge.check_collisions_told(survivor, served)
+
+    def resume_all(self):
+        """Returns the hosts that old nodes have served, which are none."""
+        for node in list(self.site.paused_at):
+            self.does(f"node {node.number} is resumed", self.site.resume, node)
+            self.owner.expects_news()
+        return []
+
+    def boot_all_anew(self, survivor, old):
+        """The survivor loses power too, and all boot in any order. Returns the hosts that an old node has served."""
+        site, judge = self.site, self.judge
         self.does(f"node {survivor.number} loses power", site.power, survivor, False)
         first = self.draw.sample(old, self.draw.choice((0, len(old), len(old))))
         for node in first:
@@ -272,8 +298,17 @@ class Story:
         judge.stranded.update(served)
         for node in [survivor, *(node for node in old if node not in first)]:
             self.boot(node)
-        self.does("the old nodes rejoin", site.take_old_nodes_in)
-        judge.check_collisions_told(survivor, served)
+        return served
+
+    def restart_after_rejoin(self, node):
+        """The whole cluster then serves new hosts, which must not get what @node has given out alone."""
+        self.site.wait_until_serving()
+        self.site.settle()
+        self.does(f"node {node.number} is killed", node.kill, True)
+        self.does(f"node {node.number} starts", self.mend_all)
+        self.judge.counts["restarts after a rejoin"] += 1
+        self.welcome(8)
+        self.send_guests_home()
 
     def fail(self, kind):
         self.judge.note(f"==== {kind}")
@@ -281,8 +316,8 @@ class Story:
         self.owner.expects_failure(self.networks, kind in SINGLE_FAILURES)
         if kind == "power cut of the site":
             self.fail_site()
-        elif kind == "off for now":
-            self.fail_for_now()
+        elif kind in OFF_FOR_NOW:
+            self.fail_for_now(kind)
         elif kind == "both in turn":
             self.fail_in_turn()
         elif kind in ("two down", "long outage", "two down with the relay"):
@@ -294,6 +329,8 @@ class Story:
         site = self.site
         for one, other in list(site.cuts):
             site.cut(one, other, False)
+        for node in list(site.paused_at):
+            site.resume(node)
         for node in list(site.blocked):
             site.block(node, False)
         if not site.has_relay:
@@ -310,7 +347,7 @@ class Story:
         judge.expire()
         judge.check_sql()
         for node in self.site.nodes.values():
-            faults.set_behind(node, 0)
+            self.site.set_behind(node, 0)
         judge.step()
         judge.all_act([host for host in judge.hosts if host.is_on and host.lease], "renews")
         judge.live(5 * MINUTE_S)
@@ -351,7 +388,8 @@ class Story:
         judge.expire()
         judge.check_sql()
 
-    def tell(self, failures):
+    def tell(self, failures, later):
+        """A network is added before the failure with the index @later, or else before any one."""
         site, judge = self.site, self.judge
         judge.follow_site()
         self.owner.subscribe()
@@ -359,7 +397,8 @@ class Story:
             self.populate(network)
         judge.live(self.draw.choice((1, 20, 45)) * MINUTE_S)
         self.replace_pc(self.draw.choice(self.networks))
-        later = self.draw.randrange(len(failures)) if "later network" in site.features else None
+        if later is None and "later network" in site.features:
+            later = self.draw.randrange(len(failures))
         for number, kind in enumerate(failures):
             if number == later:
                 self.does("a network is added", site.add_later_network)
@@ -379,7 +418,7 @@ class Story:
 Result = collections.namedtuple("Result", "features faults counts story logs")
 
 
-def run(leasehold, kind, seed, failures=3, features=None, docs=os.path.join(ROOT, "docs")):
+def run(leasehold, kind, seed, failures=3, features=None, docs=os.path.join(ROOT, "docs"), later=None):
     """@failures is their number, or their list. The result's `faults` has the first of each kind."""
     draw = random.Random(f"{kind} {seed}")
     chance.chance.seed(f"{kind} {seed} hosts")
@@ -387,7 +426,7 @@ def run(leasehold, kind, seed, failures=3, features=None, docs=os.path.join(ROOT
     with built(kind, leasehold, features, docs) as site:
         story = Story(site, draw)
         try:
-            story.tell(draw.sample(FAILURES[kind], failures) if isinstance(failures, int) else failures)
+            story.tell(draw.sample(FAILURES[kind], failures) if isinstance(failures, int) else failures, later)
         except (AssertionError, RuntimeError, subprocess.SubprocessError) as error:
             story.judge.fault("the story cannot go on", f"{type(error).__name__}: {error}")
         finally:
@@ -418,14 +457,15 @@ def main():
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that each lab is removed
     runs = list(itertools.product(range(options.seed, options.seed + options.seeds), [options.site] if options.site else SITES))
-    total, found, n_failed = collections.Counter(), collections.Counter(), 0
+    total, found, n_failed = collections.Counter(dict.fromkeys(CHECKS, 0)), collections.Counter(), 0
     pool = concurrent.futures.ProcessPoolExecutor(options.jobs)
     with contextlib.ExitStack() as stack:
         stack.callback(pool.shutdown, cancel_futures=True)
         results = [pool.submit(run, options.leasehold, kind, seed, options.failures, docs=options.docs) for seed, kind in runs]
         for (seed, kind), future in zip(runs, results):
             result, folder = future.result(), os.path.join(ROOT, "build", "sites", f"{kind}-{seed}")
-            total, n_failed = total + result.counts, n_failed + bool(result.faults)
+            total.update(result.counts)
+            n_failed += bool(result.faults)
             found.update(result.faults.keys())
             print(f"{kind}, seed {seed}: {'FAILED' if result.faults else 'clean'} ({', '.join(result.features)})", flush=True)
             if result.faults:

@@ -10,6 +10,7 @@ from conftest import LEASEHOLD
 from lab import Inside, wait_for
 from rawclient import ACK, BROADCAST, REQUEST, Reply
 from realclients import CLIENTS, Networkd, Udhcpc
+from site_judge import CHECKS
 from site_labs import VIRTUAL, built
 from sites import FEATURES, run
 
@@ -17,14 +18,15 @@ REBIND_S = 160  # networkd repeats a renewal only after half of the time until t
 
 
 @pytest.mark.parametrize("site, choices, failures", [
-    ("routers", ["own gateways", "forgotten relay"], ["both in turn"]),
-    ("campus", ["relay to the virtual IP"], ["long outage"]),
+    ("routers", ["own gateways", "forgotten relay"], ["power cut", "both in turn"]),
+    ("campus", ["relay to the virtual IP"], ["cut off", "long outage"]),
 ])
-def test_a_site_lives_through_a_failure(site, choices, failures):
-    result = run(LEASEHOLD, site, SEED, failures, {*FEATURES, *choices} - {"rush"})
+def test_a_site_lives_through_failures(site, choices, failures):
+    """The later network comes last, because no failover is promised while it lacks a relay."""
+    result = run(LEASEHOLD, site, SEED, failures, {*FEATURES, *choices} - {"rush"}, later=len(failures) - 1)
     assert not result.faults, "\n".join(result.story[-60:])
-    assert result.counts["renews, owed an answer"] > 0
-    assert result.counts["messages on the phone"] >= 2
+    assert [check for check in CHECKS if not result.counts[check]] == []
+    assert result.counts["messages on the phone"] >= 2 * len(failures)
 
 
 def test_a_campus_with_nothing_but_networks_serves_a_rush():
