@@ -29,8 +29,10 @@ def wipe(*nodes):
 def join(node, member):
     node.begin("join", json.loads(member.ctl("node", "invite", "--json"))["token"])
     node.finish()
-    assert wait_for(lambda: all(sum(turn["answers"] for service in one.status().get("service", []) for turn in service["nodes"]) == 2
-                                for one in (node, member)))
+
+    def n_answering(one):
+        return sum(turn["answers"] for service in one.status().get("service", []) for turn in service["nodes"])
+    assert wait_for(lambda: n_answering(node) == n_answering(member) == 2)
 
 
 def servers_of(lab, cable, n_guests):

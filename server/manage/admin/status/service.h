@@ -9,8 +9,9 @@
 
 enum { SERVICE_RELAYED_MAX = 64 }; /* further networks without a link are only counted */
 
-/* Fills in `path_faults`, `relays_unheard`, `lost_threshold`, and the facts of `service`, which
- * has the networks in the order of the settings. @status must already have its members. Loop thread only. */
+/* Fills in `path_faults`, `relays_unheard`, `lost_threshold`, and the facts of `service`, which has
+ * the networks in the order of the settings. @status must already have its members. Loop thread
+ * only. */
 void service_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 
