@@ -147,7 +147,9 @@ def test_what_changes_every_day_is_changed(office, operations):
     shown = office.machines[1].sh(operations.block("leasehold reservation add"))
     assert "label printer" in shown and shown.count("02:00:00:00:00:01") >= 2, shown
     assert "label printer" in office.machines[3].sh("leasehold reservation list")
-    shown = office.machines[2].sh(operations.block("--dry-run"))
+    shown = office.machines[3].sh(operations.block("leasehold client list"))
+    assert "label printer" in shown and "selected: 0 reservations" in shown and "selected: 0 leases" in shown, shown
+    shown = office.machines[2].sh(operations.block("network.yaml --dry-run"))
     assert "nothing is changed" in shown and "moves 0, refuses 0" in shown, shown
     assert "get new values when they renew" in shown, shown
     office.machines[2].edits("# edited\n" + office.machines[2].sh("leasehold settings show"))

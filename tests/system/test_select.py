@@ -7,6 +7,7 @@ import subprocess
 import pytest
 from browser import Browser
 from conftest import ask_for_text, no_crash, offline_ca_lab
+from https import ask as ask_over_https
 from https import offer
 from openapi import check
 from rawclient import ACK, RawClient
@@ -183,6 +184,17 @@ def test_revoked_leases_are_not_renewed_and_the_others_are(lab):
     assert not renews(DESK) and renews(SCOPE)
 
 
+def test_a_limited_token_changes_nothing_if_a_late_batch_is_of_another_network(lab):
+    hosts = [{"address": f"10.40.7.{n}", "hw-address": f"02:00:00:00:07:{n:02x}", "tags": ["late"]} for n in range(1, 250)]
+    hosts.append({"address": "192.168.77.70", "hw-address": "02:00:00:00:07:ff", "tags": ["late"]})
+    ask(lab, "reservations:import", "POST", {"reservations": hosts})
+    token = ask(lab, "tokens", "POST", {"name": "far", "role": "operate", "networks": "vlan40"})["token"]
+    for query, status, left in (("tag=late", 403, 250), ("tag=late&network=vlan40", 200, 1)):
+        assert ask_over_https(lab.node, "POST", f"/v1/reservations:remove?{query}", token)[0] == status
+        assert len(listed(lab, "reservation list", "id", "tag=late")) == left
+    run(lab, "reservation remove --yes", "tag=late")
+
+
 def test_the_page_changes_all_clients_of_a_network_and_nothing_in_another(lab, tmp_path):
     (tmp_path / "network.yaml").write_text(ask(lab, "settings")["source"] + "# kept here\n")
     lab.node.ctl("settings", "apply", str(tmp_path / "network.yaml"))
@@ -192,7 +204,11 @@ def test_the_page_changes_all_clients_of_a_network_and_nothing_in_another(lab, t
     ask(lab, "reservations", "POST", {"hw-address": SCOPE, "address": "10.40.0.21", "hostname": "visitor"})
     before = listed(lab, "reservation list", "id")
     with Browser(lab.node.namespace, lab.folder) as page:
-        page.enter(lab.node, "admin", "networks/lan")
+        page.enter(lab.node, "admin")
+        page.go(f"machine/{CAMERA}")
+        page.click("lab2")
+        page.sees("Only those with the tag lab2", "1 to 1 of 1 client")
+        page.go("networks/lan")
         page.click("Its clients")
         page.sees("Only those in lan", "1 to 11 of 11 clients")
         page.looks_right("select-network")

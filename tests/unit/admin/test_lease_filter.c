@@ -65,6 +65,7 @@ TEST(values_of_another_form_are_refused)
         { "sort",       "no-such-column"       },
         { "sort",       "--address"            },
         { "search",     ""                     },
+        { "search",     " "                    },
         { "sql",        "1"                    },
     };
 

@@ -13,7 +13,7 @@
  */
 enum {
     ACT_LEASES_MAX = 100000,
-    ACT_BATCH = 256,
+    ACT_BATCH = 128,
 };
 
 struct act_row {

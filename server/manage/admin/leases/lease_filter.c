@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/pasted.h"
 #include "base/printable.h"
 #include "proto/option/hex.h"
 #include "server/config/values.h"
@@ -125,8 +126,10 @@ bool lease_filter_set(
 {
     for (const struct lease_filter_key *k = lease_filter_keys; k->name != NULL; k++) {
         if (strcmp(k->name, key) == 0) {
+            char plain[2 * WHERE_VALUE_MAX];
+
             (void)snprintf(error, WHERE_ERROR_MAX, "%s: expected %s", key, k->expected);
-            return k->set(f, value);
+            return pasted_copy(bytes_of_text(value), plain, sizeof plain) && k->set(f, plain);
         }
     }
     return where_add(&f->where, WHERE_LEASES, key, value, error);

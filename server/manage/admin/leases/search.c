@@ -1,5 +1,6 @@
 #include "server/manage/admin/leases/search.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -55,12 +56,26 @@ static struct lease_cell cell_of(
                                 .bytes = name };
 }
 
-bool lease_meets(const struct where_condition *c, struct lease_cell cell, const struct lease_v6 *v6)
+bool lease_meets(
+    const struct where_condition *c,
+    const struct lease *l,
+    const struct lease_v6 *v6,
+    const struct subnet_label *subnet)
 {
+    char sent[LEASE_CELL_TEXT_MAX];
+
     if (c->key == WHERE_ADDRESS && lease_address_is_v6(&c->address)) { /* the cell has no length */
         return v6 != NULL && prefix6_overlaps(c->address.v6, v6->prefix);
     }
-    return where_meets_cell(c, cell);
+    if (where_meets_cell(c, lease_cell_of(c->column, l, v6, subnet))) {
+        return true;
+    }
+    if (c->key != WHERE_HOSTNAME || l->client_hostname.n == 0) {
+        return false;
+    }
+    (void)snprintf(
+        sent, sizeof sent, "%.*s", (int)l->client_hostname.n, (const char *)l->client_hostname.at);
+    return where_meets(c, sent);
 }
 
 static bool is_noted(const struct block_table *noted, const struct candidate *c)
@@ -78,8 +93,8 @@ static bool meets(
     if (c->key == WHERE_TAG) {
         return is_noted(s->beside->tagged, of);
     }
-    return lease_meets(c, cell_of(s, c->column, of), of->v6) ||
-           (lease_condition_may_be_dns_name(c) &&
+    return lease_meets(c, of->lease, of->v6, of->subnet) ||
+           ((c->key == WHERE_DNS_NAME || lease_condition_may_be_dns_name(c)) &&
             where_meets_cell(c, cell_of(s, LEASE_COLUMN_DNS_NAME, of)));
 }
 

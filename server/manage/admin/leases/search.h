@@ -32,9 +32,13 @@ struct lease_beside {
     struct block_table *tagged; /* those that have its tag */
 };
 
-/* Returns whether a lease meets @c, where @cell is its value of c->column. */
+/* Returns whether a lease meets @c, which is on a column that it has by itself. A host name may
+ * also be the one that its client has sent. */
 bool lease_meets(
-    const struct where_condition *c, struct lease_cell cell, const struct lease_v6 *v6);
+    const struct where_condition *c,
+    const struct lease *l,
+    const struct lease_v6 *v6,
+    const struct subnet_label *subnet);
 
 /* Gets a lease of the cache, whose rank has only the address. @now is the cache's time. */
 typedef void lease_visitor(void *data, const struct found_lease *found, struct instant now);

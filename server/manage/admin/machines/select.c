@@ -40,9 +40,7 @@ static void test_leases(const struct test *t)
             continue;
         }
 
-        const struct lease_v6 *v6 = lease_cache_v6(s->cache, i);
-
-        if (lease_meets(c, lease_cell_of(c->column, &l, v6, NULL), v6)) {
+        if (lease_meets(c, &l, lease_cache_v6(s->cache, i), NULL)) {
             pass(t, mac - 1);
         }
     }
@@ -155,9 +153,7 @@ static void visit_lease(const struct scan *s, uint32_t slot)
         f.rank.address.v6 = f.v6->prefix;
         f.subnet = lease_cache_subnet6(s->cache, f.v6);
     }
-    if (s->network == NULL ||
-        where_meets_cell(
-            s->network, lease_cell_of(LEASE_COLUMN_NETWORK, &f.lease, f.v6, f.subnet))) {
+    if (s->network == NULL || lease_meets(s->network, &f.lease, f.v6, f.subnet)) {
         s->query->visitor->lease(s->query->visitor->data, &f, lease_cache_time(s->cache));
     }
 }
