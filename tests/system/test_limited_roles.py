@@ -3,6 +3,7 @@ import json
 import time
 
 import pytest
+from browser import Browser
 from commands import leasehold
 from conftest import apply_settings, ask_for_text, equal_rows, no_crash, offline_ca_lab
 from https import JSON, ask, offer
@@ -113,6 +114,13 @@ REFUSED = [
     ("PUT", "/v1/blocks/hw-prefix/02:00:0a", None, EVERYWHERE),
     ("DELETE", "/v1/blocks/address/10.2.0.150", None, CHEMISTRY),
     ("DELETE", "/v1/blocks/hw-address/02:00:00:00:66:66", None, EVERYWHERE),
+    ("POST", "/v1/leases:revoke?address=10.*", None, CHEMISTRY),
+    ("POST", "/v1/machines:release?network=chemistry&dry-run=yes", None, CHEMISTRY),
+    ("POST", "/v1/reservations:remove?origin=command", None, CHEMISTRY),
+    ("POST", "/v1/blocks:remove?network=chemistry", None, CHEMISTRY),
+    ("POST", "/v1/undo", {"undo": [{"reservation": "00000000000000aa", "before": host("10.2.0.13")}]}, CHEMISTRY),
+    ("POST", "/v1/undo", {"undo": [{"reservation": "00000000000000aa", "before": host("10.1.0.13")},
+                                   {"block": "address", "value": "10.2.0.13", "before": {"comment": ""}}]}, CHEMISTRY),
     ("POST", "/v1/names/beaker:take", {"address": "10.2.0.110"}, CHEMISTRY),
     ("POST", "/v1/names/flask:take", {"address": "10.1.0.110"}, "flask.campus.example " + CHEMISTRY),
 ]
@@ -146,6 +154,22 @@ def test_it_changes_all_that_is_in_its_networks(lab):
         assert status == 200 and not said.get("unchanged"), (path, said)
     assert send(lab.nodes[3], lab.physics, "GET", "/v1/access")[1]["networks"] == "physics,lab"
     assert "with the role operate in physics,lab." in json.dumps(send(lab.nodes[3], lab.physics, "GET", "/v1/activity")[1])
+
+
+def test_a_change_of_many_rows_is_refused_for_its_last_one(lab):
+    """The import is so large that its command is compressed, and the removal takes several batches."""
+    node = lab.nodes[2]
+    rows = [f"02:01:00:00:{n >> 8:02x}:{n & 255:02x},10.3.0.0/24,{'x' * 200},many\n" for n in range(6000)]
+    own = "hw-address,subnet,comment,tags\n" + "".join(rows)
+    with_foreign = own + "02:01:00:00:ff:ff,10.2.0.0/24,,many\n"
+    status, said = send(node, lab.physics, "POST", "/v1/reservations:import", with_foreign, CSV)
+    assert status == 403 and CHEMISTRY in said["detail"], said
+    assert send(node, lab.admin, "POST", "/v1/reservations:import", with_foreign, CSV)[0] == 200
+    assert send(node, lab.physics, "POST", "/v1/reservations:remove?tag=many")[0] == 403
+    removed = send(node, lab.physics, "POST", "/v1/reservations:remove?tag=many&network=lab")[1]
+    assert removed["changed"] == len(rows)
+    assert send(node, lab.physics, "POST", "/v1/undo", {"undo": removed["undo"]})[0] == 200
+    assert send(node, lab.admin, "POST", "/v1/reservations:remove?tag=many")[1]["changed"] == len(rows) + 1
 
 
 def test_the_api_of_kea_has_the_same_limit(lab):
@@ -187,6 +211,44 @@ def test_sessions_keep_the_limit_and_an_account_changes_its_own_password(lab):
     assert send(node, hers, "GET", "/v1/access")[0] == 401
     assert [(a["role"], a["networks"]) for a in json.loads(node.ctl("account", "list", "--json"))] == [("operate", "lab")]
     node.ctl("account", "role", "marie", "operate", "--networks", "physics")
+
+
+def test_the_dashboard_gives_a_limit_and_offers_only_what_it_permits(lab, tmp_path):
+    node = lab.nodes[1]
+    with Browser(node.namespace, str(tmp_path)) as browser:
+        browser.enter(node, "admin", "tokens")
+        browser.click("Add a token")
+        browser.type("Name", "chemists")
+        browser.type("Only in these networks", "chemistry, workshop")
+        browser.click("Add the token")
+        browser.sees("The settings have no network workshop")
+        browser.looks_right("limit-token")
+        browser.type("Only in these networks", "chemistry")
+        browser.click("Add the token")
+        browser.sees("Only in chemistry", "Only in physics, lab")
+        browser.looks_right("limited-tokens")
+        token = browser.text_of("#secret")
+
+        browser.forget_session()
+        browser.open(node, "machine/10.2.0.110")
+        browser.sign_in("chemists", token)
+        browser.sees("operate in chemistry", "Make static")
+        browser.click("Leases and more")
+        browser.sees("Stop renewing")
+        assert not browser.named("Block") and not browser.named("Rename")
+        browser.looks_right("limited-own")
+        browser.click("Make static")
+        browser.click("Undo")
+        browser.sees("Make static")
+        browser.go("machine/10.1.0.10")
+        browser.sees("Your role cannot change this reservation.")
+        browser.looks_right("limited-foreign")
+        browser.go("address/10.1.0.99")
+        browser.sees("Outside the range")
+        assert not browser.named("Reserve")
+        browser.go("address/10.2.0.99")
+        browser.click("Block the address")
+        assert wait_for(lambda: node.sql("select author from blocks where value = '10.2.0.99'") == [("token chemists",)])
 
 
 def test_a_group_of_the_provider_is_limited_as_the_guide_says():

@@ -213,8 +213,10 @@ def test_the_dashboard_sets_both(lab, node):
         browser.click("Test and save")
         browser.click("Change")
         browser.type("Groups with the role admin", "help-desk")
+        browser.type("Groups with the role operate in some networks", "urn:campus:it: lan")
+        browser.looks_right("limit-group")
         browser.click("Test and save")
-        browser.sees("Role admin")
+        browser.sees("Role admin", "urn:campus:it: lan")
         browser.looks_right("provider")
         assert not browser.complaints()
     assert Visitor(node).sign_in(lab.provider).said["role"] == "admin"

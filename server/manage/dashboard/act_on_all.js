@@ -1,7 +1,7 @@
 // Changes all clients of a list at once. The node selects the rows, shows them in a dry run, and
 // then changes exactly those.
 
-import { ask, ifMatch } from "./ask.js";
+import { ask, ifMatch, mayChange } from "./ask.js";
 import { at, button, h } from "./dom.js";
 import { mindingFile, sendEdit } from "./in_settings.js";
 import { act, ASKS, explain, field, propose } from "./tell.js";
@@ -92,7 +92,8 @@ export function askToChangeAll(list, total) {
     /** @type {HTMLDialogElement} */ (at("ask")).close();
     act(() => review(one, filter));
   };
+  const offered = ACTS.filter((one) => one.route !== "unblock" || mayChange("operate"));
   explain(`Change all ${plural(total, "client")} of this list`,
-    ...ACTS.map((one) => h("div", {}, button(one.label, () => start(one)),
+    ...offered.map((one) => h("div", {}, button(one.label, () => start(one)),
       h("p", { class: "quiet" }, one.purpose))));
 }

@@ -1,7 +1,7 @@
 // Offers what a person can do to a machine or an address. What can be undone is done at once.
 
 import { button, h, link, to } from "./dom.js";
-import { ask, ifMatch, mayChange } from "./ask.js";
+import { ask, ifMatch, mayChange, mayChangeIn } from "./ask.js";
 import { mayEdit, mindingFile, onlyAdmin, sendEdit } from "./in_settings.js";
 import { completed, fieldsOf, wordsOf } from "./reservation_form.js";
 import { keep, where } from "./state.js";
@@ -154,7 +154,7 @@ const release = (address, verb, words, fields = () => []) => button(verb, () => 
 
 export function leaseActs(lease, m) {
   const verb = "Stop renewing", address = leasedOf(lease), { state } = lease;
-  return mayChange("operate") && [
+  return mayChangeIn(lease.network) && [
     state === "declined" && release(address, "End the quarantine", "Another host used this address. Do this when it no longer does."),
     /bound|revoked/.test(state) && release(address, "Free the address", "The client may use the address until its lease ends, so it is free only then.",
       () => [field("The client is gone, so free the address at once", { name: "force", type: "checkbox" })]),
@@ -173,20 +173,20 @@ export function leaseActs(lease, m) {
 export const blockAct = (m) => mayChange("operate") && (m.blocked ? unblockAct(nameOf(m), m.blocks)
   : marksOf(m).length > 0 && button("Block", () => act(() => block(nameOf(m), marksOf(m), m.online ? " It can no longer renew its address." : ""))));
 
-export const machineActs = (m) => mayChange("operate") && [dynamicLeases(m).length > 0 && button("Make static", () => act(mindingFile(() => makeStatic(m.id)))),
-  marksOf(m).length > 0 && button("Rename", () => rename(m)), blockAct(m)];
+export const machineActs = (m) => mayChangeIn(m.network) && [dynamicLeases(m).length > 0 && button("Make static", () => act(mindingFile(() => makeStatic(m.id)))),
+  mayChange("operate") && marksOf(m).length > 0 && button("Rename", () => rename(m)), blockAct(m)];
 
 export function moreActs(m) {
   const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");
-  return mayChange("operate") && [cards.length + m.reservations.length > 0 && m.reservations.every(mayEdit) && button("Give a host name", () => giveHostName(m, cards)),
+  return mayChangeIn(m.network) && [cards.length + m.reservations.length > 0 && m.reservations.every(mayEdit) && button("Give a host name", () => giveHostName(m, cards)),
     fixedOf(m).length > 0 && button("No longer static", () => act(mindingFile(() => unfix(m)))),
     !m.static && button("Reserve an address", () => reserve("", m.hw_address, { subnet: subnetOf(m) })),
     cards.length > 0 && button("Set its gateway or DNS", () => reserve("", cards[0].hw_address, { subnet: cards[0].subnet, title: naming`Gateway and DNS of ${nameOf(m)}`, showsOwn: true })),
-    !m.blocked && marksOf(m).length > 0 && button("Block with a reason", () => askToBlock(m))];
+    mayChange("operate") && !m.blocked && marksOf(m).length > 0 && button("Block with a reason", () => askToBlock(m))];
 }
 
 // Asks for the machine only at the click, so that a map can offer this for each square.
-export function addressActs(address, state) {
+export function addressActs(address, state, network) {
   const own = [{ kind: "address", value: address }], machine = () => ask(`/v1/machines/${address}`);
   const of = (words, work) => button(words, () => act(mindingFile(work)));
   const unblockIt = async () => {
@@ -197,7 +197,7 @@ export function addressActs(address, state) {
     const m = await machine();
     return fixedOf(m).some((r) => r.address) ? unfix(m) : { told: "Only an administrator can change this reservation." };
   };
-  return mayChange("operate") && (/free|out|closed/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => block(address, own))]
+  return mayChangeIn(network) && (/free|out|closed/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => block(address, own))]
     : /used|quiet/.test(state) ? of("Make static", () => makeStatic(address))
-      : { fixed: of("No longer static", unfixIt), blocked: button("Unblock", unblockIt), quarantined: leaseActs({ address, state: "declined" }) }[state]);
+      : { fixed: of("No longer static", unfixIt), blocked: button("Unblock", unblockIt), quarantined: leaseActs({ address, network, state: "declined" }) }[state]);
 }

@@ -1,22 +1,24 @@
 // Changes reservations and blocks wherever they are stored. For those in the settings, the node
 // edits the text, which takes an administrator, and outdates a file that they are kept in.
 
-import { ask, may, mayChange } from "./ask.js";
+import { access, ask, may, mayChange, mayChangeIn } from "./ask.js";
 import { h } from "./dom.js";
 import { ASKS, propose } from "./tell.js";
 import { verbatim } from "./verbatim.js";
 
 let mayOutdateFile = false; // the answer for the present action
 
-/** @param {{origin?: string}} one a reservation or block */
-export const mayEdit = (one) => mayChange(one.origin === "file" ? "admin" : "operate");
+/** @param {{origin?: string, network?: ?string}} one a reservation or block */
+export const mayEdit = (one) =>
+  (one.origin === "file" ? mayChange("admin") : mayChangeIn(one.network));
 
 /**
  * Stands in the place of the buttons that an operator lacks.
  * @param {string} verb
  */
 export const onlyAdmin = (verb) => may("operate") && !may("admin")
-  && h("small", {}, `Only an administrator can ${verb}.`);
+  && h("small", {},
+    `${access.networks ? "Your role cannot" : "Only an administrator can"} ${verb}.`);
 
 /** @type {(method: string, path: string, body?: object, headers?: object) => Promise<any>} */
 export const sendEdit = (method, path, body, headers) => {

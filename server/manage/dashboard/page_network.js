@@ -4,7 +4,7 @@ import { button, draw, h, link, to } from "./dom.js";
 import { addressActs, reserve } from "./acts.js";
 import { toNumber, toSubnet, toText } from "./address.js";
 import { roomAlone, sparesAlone } from "./alone.js";
-import { mayChange } from "./ask.js";
+import { mayChange, mayChangeIn } from "./ask.js";
 import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from "./map.js";
 import { ipv6Of, loadIpv6 } from "./network6.js";
 import { nodeTitle } from "./nodes.js";
@@ -62,7 +62,7 @@ function about(cell, { first, last, size }) {
     name && [h("h3", {}, link(verbatim(name), machine)), h("p", { class: "quiet" }, [cell.vendor, cell.hw_address].filter((text) => text && text !== name).join(", "))],
     words && h("p", { class: cell.state === "stranger" ? "alarm" : "quiet" }, words), cell.comment && cell.comment !== name && h("p", {}, h("q", {}, cell.comment)),
     cell.what === "record" && h("p", {}, link("Show the record", to("names", { show: "records", search: cell.address }))),
-    h("p", { class: "row" }, !edge && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state))];
+    h("p", { class: "row" }, !edge && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state, opened))];
 }
 
 function mapOf(cells, { at, tell, ...more }, beside) {
@@ -162,7 +162,7 @@ export function render(map, { name, query }) {
     h("div", { class: "below-map" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
       h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),
         h("p", { class: "quiet" }, outside ? "The next free one that no other client gets by itself." : inside ? "The next free one in the range." : "No address is free."),
-        next && mayChange("operate") && h("p", { class: "row" }, button("Reserve it", () => reserve(next)))),
+        next && mayChangeIn(map.network) && h("p", { class: "row" }, button("Reserve it", () => reserve(next)))),
       h("section", { class: "card" }, h("h2", {}, "DHCP options"), toldOf(map))),
     map.n_pools > 0 && rangesOf(map), !lacksRelay(map.network) && relayCard(map.network, map.subnet)] };
 }

@@ -1,7 +1,7 @@
 // Shows a DHCP server outside the cluster: where it is, whom it has taken, and how to end that.
 
 import { button, h, link, to } from "./dom.js";
-import { ask, ifMatch, mayChange, sql } from "./ask.js";
+import { ask, ifMatch, mayChangeIn, sql } from "./ask.js";
 import { stepsList } from "./advice.js";
 import { state, where } from "./state.js";
 import { act } from "./tell.js";
@@ -50,7 +50,7 @@ export function render(machine, { rest: [network, server] }) {
         machine?.port && [" It is plugged in at ", h("b", { translate: "no" }, machine.port), "."]),
       h("p", { class: "row" }, r.clients.map((c) => link(verbatim(c.hostname || c.hw_address || c.client_id), to("machine", c.hw_address || c.client_id))),
         r.n_clients > r.clients.length && link("and more", "machines?show=none")),
-      mayChange("operate") && h("p", { class: "row" }, r.accepted_by ? button("It does not belong here", () => act(() => reject(r)))
+      mayChangeIn(network) && h("p", { class: "row" }, r.accepted_by ? button("It does not belong here", () => act(() => reject(r)))
         : r.hw_address && button("It belongs here", () => act(() => accept(r)), "white"))),
     h("div", { class: "halves" }, alert && h("section", { class: "card" }, h("h2", { class: "label" }, "What to do"), stepsList(alert)),
       h("section", { class: "card" }, h("dl", { class: "facts" }, Object.entries(facts).map(([name, value]) => value && [h("dt", {}, name), h("dd", {}, value)])))),

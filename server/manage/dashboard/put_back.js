@@ -1,6 +1,6 @@
 // Puts a removed reservation back, from its entry in Activity.
 
-import { mayChange } from "./ask.js";
+import { mayChangeIn } from "./ask.js";
 import { button } from "./dom.js";
 import { mindingFile, sendEdit } from "./in_settings.js";
 import { act } from "./tell.js";
@@ -35,7 +35,7 @@ export const canPutBack = (e, entries) => Boolean(e.reservation)
   && entries.find((other) => isOfReservation(other) && isAlike(other, e)) === e;
 
 /** @param {Entry} removal */
-export const putBackButton = (removal) => mayChange("operate")
+export const putBackButton = (removal) => mayChangeIn(removal.network)
   && button("Put back", () => act(mindingFile(async () => {
     const done = await sendEdit("POST", "reservations", removal.reservation);
     return doneWith("The reservation is back.", done);

@@ -1,7 +1,7 @@
 // Searches everything at once: machines, addresses, DNS records, networks and pages.
 
 import { at, draw, h, to } from "./dom.js";
-import { ask, mayChange } from "./ask.js";
+import { ask, mayChange, mayChangeIn } from "./ask.js";
 import { busyWith } from "./busy.js";
 import { go } from "./state.js";
 import { addressOf, alsoOf, makerOf, nameOf, reserve, stateOf } from "./acts.js";
@@ -17,7 +17,7 @@ const PAGES = { "Clients without an address": "machines?show=none", "New clients
 function ofAddress({ address, network, cell }) {
   const kind = "Address", [{ state }] = addressCells({ from: address, cells: cell ?? "." });
   return [{ kind, state, title: address, words: network ? `${STATES[state]}, in ${network}` : "It is in none of your networks.", hash: network ? to("address", address) : "networks" },
-    network && /free|out|closed/.test(state) && mayChange("operate") && { kind, title: `Reserve ${address}`, act: () => reserve(address) }];
+    network && /free|out|closed/.test(state) && mayChangeIn(network) && { kind, title: `Reserve ${address}`, act: () => reserve(address) }];
 }
 
 async function find(text) {

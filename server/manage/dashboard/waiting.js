@@ -1,7 +1,7 @@
 // Tells why machines get no address, and offers the cure. The reasons are those of REASONS.md.
 
 import { button, h, link, to } from "./dom.js";
-import { mayChange } from "./ask.js";
+import { mayChangeIn } from "./ask.js";
 import { blockAct, machineLink, makerOf, reserve } from "./acts.js";
 import { fullPoolsText } from "./full.js";
 import { askMap } from "./map.js";
@@ -39,7 +39,7 @@ export function reserveAct({ refused: r, reservations }) {
   const reserved = reservations.find((one) => one.address && one.network === r.network);
   if (!isStaticOnly(r)) return false;
   if (reserved) return h("b", {}, `${reserved.address} is reserved for its next request.`);
-  return r.hw_address && mayChange("operate")
+  return r.hw_address && mayChangeIn(r.network)
     && button("Reserve an address", () => act(async () => reserve((await askMap(r.network)).next_free.outside ?? "", r.hw_address)), "main");
 }
 
