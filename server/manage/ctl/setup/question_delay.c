@@ -102,7 +102,7 @@ static void add_list(
 static void let_wait(struct asking *a, const struct named *named)
 {
     const struct settings *s = a->settings;
-    const char *delays[IMPORT_FILES_MAX];
+    const char *delays[IMPORT_FILES_MAX] = { NULL };
     bool are_alike = a->files->plan->has_top_keys;
 
     for (unsigned k = 0; k < named->n; k++) {
