@@ -90,6 +90,29 @@ def test_a_host_of_dnsmasq_keeps_its_16_mac_addresses(node, tmp_path):
     assert sorted(column(node, "select hw_address from reservations where address = '10.9.0.16'")) == macs
 
 
+def test_an_import_removes_what_its_file_lacks_within_a_selection(node, tmp_path):
+    def run(rows, *words):
+        (tmp_path / "hosts.csv").write_text("address,hw-address\n" + "".join(f"{a},02:00:00:00:03:{m}\n" for a, m in rows))
+        return ctl(node, "reservation", "import", str(tmp_path / "hosts.csv"), *words)
+
+    far, rows = ("--prune", "--where", "network=far"), [("10.9.0.2", "01"), ("10.9.0.4", "04")]
+    before = ["10.9.0.2", "10.9.0.3", "10.9.0.5", "192.168.77.5"]
+    assert run(zip(before, ("02", "03", "01", "05")))[0] == 0
+    for words in (far[:1], far[1:], (*far, "--partial"), ("--prune", "--where", "netwrok=far")):
+        assert run(rows, *words)[0] != 0 and added(node) == before
+    assert run([*rows, ("10.9.0.3", "zz")], *far)[0] == 1 and added(node) == before
+    assert "would remove: 2" in run(rows, *far, "--dry-run")[1] and added(node) == before
+    code, shown, said = run(rows, *far)
+    assert code == 1 and 'not in the file: {"address": "10.9.0.3"' in shown and "add --yes" in said and added(node) == before
+    assert "removed: 2" in run(rows, *far, "--yes")[1]
+    assert added(node) == ["10.9.0.2", "10.9.0.4", "192.168.77.5"]
+    assert column(node, "select hw_address from reservations where address = '10.9.0.2'") == ["02:00:00:00:03:01"]
+    again = json.loads(run(rows, *far, "--json")[1])
+    assert [again[key] for key in ("imported", "changed", "removed", "unchanged")] == [0, 0, 0, 2]
+    code, _, said = run(rows, "--prune", "--where", "network=lan")
+    assert code == 1 and "kept in a file" in said and "192.168.77.5" in added(node)
+
+
 def apply(node, tmp_path, text, *words):
     (tmp_path / "network.yaml").write_text(text)
     code, out, err = ctl(node, "settings", "apply", str(tmp_path / "network.yaml"), *words)

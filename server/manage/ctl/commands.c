@@ -201,9 +201,11 @@ const struct ctl_command ctl_commands[] = {
                 "a column is unclear, the command asks, or prints the option to add. If a row is "
                 "refused, the command names its line and imports nothing, unless you add "
                 "--partial. It shows how rows differ from their reservations, and applies that "
-                "only with --update. It removes no reservation. IMPORT.md in "
+                "only with --update. --prune does that too, and removes the reservations that "
+                "--where selects and the file lacks; it asks first, or needs --yes. IMPORT.md in "
                 "/usr/share/doc/leasehold has the details.",
-        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(COLUMNS), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(EDIT_SETTINGS)),
+        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(COLUMNS), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(PRUNE),
+                   OPT(WHERE), OPT(YES), OPT(EDIT_SETTINGS)),
         .run = ctl_reservation_import_csv,
     },
     {

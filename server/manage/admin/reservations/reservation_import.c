@@ -15,7 +15,7 @@
 #include "server/services/json/member.h"
 
 /* POST /v1/reservations:import: adds many reservations from JSON or CSV, and on request changes
- * those that differ from a CSV file. By default it does all or none. */
+ * those that differ from a CSV file, or removes those that it lacks. By default it does all or none. */
 
 /* Each may take much of the memory. */
 static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
@@ -24,10 +24,21 @@ static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
 
 bool reservation_import_allocate(struct reservation_reading *in, size_t n)
 {
-    in->call->items = arena_array(&in->call->arena, n, sizeof *in->call->items);
-    in->import->rows = arena_array(&in->call->arena, n, sizeof *in->import->rows);
-    in->import->changes = arena_array(&in->call->arena, n, sizeof *in->import->changes);
-    return !in->call->arena.is_exhausted;
+    struct call *call = in->call;
+    struct call_item *items = arena_array(&call->arena, n, sizeof *items);
+    struct reservation_import_row *rows = arena_array(&call->arena, n, sizeof *rows);
+
+    in->import->changes = arena_array(&call->arena, n, sizeof *in->import->changes);
+    if (call->arena.is_exhausted) {
+        return false;
+    }
+    for (unsigned i = 0; i < call->n_items; i++) {
+        items[i] = call->items[i];
+        rows[i] = in->import->rows[i];
+    }
+    call->items = items;
+    in->import->rows = rows;
+    return true;
 }
 
 int reservation_import_parse(
@@ -305,7 +316,18 @@ static json_t *results_of(const struct reservation_reading *in)
         if (item->result.outcome == OUTCOME_STALE && item->detail != NULL) {
             (void)json_object_set_new(result, "detail", json_string(item->detail));
         }
-        if (in->import->is_csv) {
+        if (in->import->rows[i].is_removal) {
+            (void)json_object_update_new(
+                result,
+                json_pack(
+                    "{s:b, s:o, s:o}",
+                    "removes",
+                    true,
+                    "id",
+                    reservation_id_json(in->import->rows[i].change->id),
+                    "former",
+                    reservation_to_json(&in->import->rows[i].change->before)));
+        } else if (in->import->is_csv) {
             add_row(in, i, result);
         }
     }
@@ -340,7 +362,7 @@ static struct change_set set_of(const struct reservation_reading *in)
     for (unsigned i = 0; i < set.n; i++) {
         const struct reservation_import_row *w = &import->rows[i];
 
-        set.changes[i] = (struct reservation_change){ .value = &w->value,
+        set.changes[i] = (struct reservation_change){ .value = w->is_removal ? NULL : &w->value,
                                                       .line = w->line,
                                                       .outcome = call->items[i].result.outcome };
         if (import->may_update && w->change != NULL) {
@@ -429,6 +451,37 @@ static bool read_csv(struct reservation_reading *in, const char *type)
     return true;
 }
 
+/* Reads `prune` and its selection. Returns false with the answer filled in. */
+static bool read_pruning(struct reservation_reading *in)
+{
+    const struct bulk_input *input = in->call->input;
+    struct where where = { .n = 0 };
+    bool prunes = false;
+
+    if (!handler_read_flag(in->request, in->answer, "prune", &prunes) ||
+        !where_read(in->request, in->answer, WHERE_RESERVATIONS, &where)) {
+        return false;
+    }
+    if (!prunes && where.n == 0) {
+        return true;
+    }
+
+    const char *why =
+        !prunes ? "a selection says what prune may remove, and has no meaning without it"
+        : where.n == 0
+            ? "prune needs a selection of what it may remove, such as network=lan or origin=command"
+        : input->is_partial   ? "prune takes the whole file or nothing, so it cannot be partial"
+        : !in->import->is_csv ? "prune: expected a CSV file"
+                              : NULL;
+
+    if (why != NULL) {
+        http_problem(in->answer, MHD_HTTP_BAD_REQUEST, why, NULL);
+        return false;
+    }
+    in->import->may_update = true;
+    return reservations_select(in->request, in->answer, &where, &in->prunable);
+}
+
 /* Parses the request. Returns false with the answer filled in, or when out of memory. */
 static bool read_request(struct reservation_reading *in)
 {
@@ -442,7 +495,8 @@ static bool read_request(struct reservation_reading *in)
     ((struct bulk_input *)in->call->input)->more = in->import;
     in->import->is_csv = browser_is_type(type, "text/csv");
     if (!handler_read_flag(in->request, in->answer, "update", &in->import->may_update) ||
-        !handler_read_flag(in->request, in->answer, "edit-settings", &in->import->may_edit_file)) {
+        !handler_read_flag(in->request, in->answer, "edit-settings", &in->import->may_edit_file) ||
+        !read_pruning(in)) {
         return false;
     }
     if (in->import->may_update && !in->import->is_csv) {
@@ -475,6 +529,7 @@ static void import(const struct http_request *request, struct http_answer *answe
     (void)call_free(in.call);
     arena_deinit(&in.scratch);
     free(in.problems);
+    free(in.prunable.at);
     json_decref(in.notes);
     json_decref(in.columns);
 }

@@ -3,6 +3,7 @@
 
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/reservations/change_set.h"
+#include "server/manage/admin/reservations/reservation_select.h"
 
 /* The data of a reservation import, passed from the parser (HTTP thread) to the validation (loop
  * thread). */
@@ -21,6 +22,7 @@ struct reservation_import_row {
     const char *network;  /* required network; NULL: any */
     unsigned line;        /* in a CSV file; else 0 */
     bool is_unreadable;   /* the error is in its call_item */
+    bool is_removal;      /* it is no row of the file, but a reservation that the file lacks */
     bool is_same;         /* it says nothing new about a stored reservation */
     const struct reservation_import_change *change; /* or NULL */
 };
@@ -45,11 +47,12 @@ struct reservation_reading {
     struct reservation_import *import;
     struct config_problems *problems;
     struct arena scratch;
-    json_t *notes;   /* warnings about a CSV file */
-    json_t *columns; /* of a CSV file */
+    struct selected_reservations prunable; /* removed unless the file has them */
+    json_t *notes;                         /* warnings about a CSV file */
+    json_t *columns;                       /* of a CSV file */
 };
 
-/* Allocates @n rows and their items. Returns false when out of memory. */
+/* Makes room for @n rows and their items, and keeps those that there are. Returns false when out of memory. */
 bool reservation_import_allocate(struct reservation_reading *in, size_t n);
 
 /* Parses @keys for row @i. They are those of network.yaml, plus `network`, which it removes.

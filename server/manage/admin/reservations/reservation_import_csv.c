@@ -169,26 +169,83 @@ static bool compare_rows(struct comparer *c, struct match_list rows)
     return is_good;
 }
 
-/* Who has deleted rows from an export may expect their reservations to go. */
-static void note_absent(const struct comparer *c)
-{
-    size_t n = 0;
+/* --- the reservations that the file lacks --- */
 
-    for (size_t i = 0; i < c->entries.n; i++) {
-        n += c->entries.at[i].partner == NULL;
-    }
-    for (unsigned i = 0; i < c->in->call->n_items; i++) {
-        n = c->in->import->rows[i].is_unreadable ? 0 : n; /* it may be the row of one of them */
-    }
-    if (n > 0 && reservation_csv_is_export(&c->csv)) {
-        (void)json_array_append_new(
-            c->in->notes,
-            json_sprintf(
-                "the file has no row for %zu reservation%s; an import removes none",
-                n,
-                n == 1 ? "" : "s"));
-    }
+static const struct selected_reservation *as_prunable(const struct comparer *c, size_t i)
+{
+    return c->entries.at[i].partner != NULL || c->in->prunable.n == 0
+               ? NULL
+               : reservations_selected(&c->in->prunable, c->stored[i].id);
 }
+
+static bool add_removal(struct comparer *c, size_t i)
+{
+    const struct selected_reservation *selected = as_prunable(c, i);
+    struct call *call = c->in->call;
+    struct reservation_import_change *change = arena_alloc(&call->arena, sizeof *change);
+
+    if (change == NULL) {
+        return false;
+    }
+    /* A row that has changed since it was selected may no longer belong to the selection. */
+    *change = (struct reservation_import_change){
+        .id = selected->id,
+        .version = selected->is_in_settings ? 0 : selected->version,
+        .stored = arena_copy(&call->arena, c->stored[i].encoded),
+        .before = { .subnet = c->entries.at[i].subnet,
+                   .is_ipv6_alone = c->stored[i].is_ipv6_alone },
+    };
+    if (reservation_decode(change->stored, &call->arena, &change->before.value) != 0) {
+        return false;
+    }
+    call->items[call->n_items].address = change->before.value.address;
+    c->in->import->rows[call->n_items++] =
+        (struct reservation_import_row){ .is_removal = true, .change = change };
+    return true;
+}
+
+/* Adds the removals. Who has deleted rows from an export without asking for that gets a note.
+ * Returns false with the answer filled in, or when out of memory. */
+static bool handle_absent(struct comparer *c)
+{
+    struct reservation_reading *in = c->in;
+    size_t n_absent = 0, n_removed = 0;
+
+    for (unsigned i = 0; i < in->call->n_items; i++) {
+        if (in->import->rows[i].is_unreadable) {
+            return true; /* it may be the row of one of them */
+        }
+    }
+    for (size_t i = 0; i < c->entries.n; i++) {
+        n_absent += c->entries.at[i].partner == NULL;
+        n_removed += as_prunable(c, i) != NULL;
+    }
+    if (n_absent > 0 && in->prunable.at == NULL && reservation_csv_is_export(&c->csv)) {
+        (void)json_array_append_new(
+            in->notes,
+            json_sprintf(
+                "the file has no row for %zu reservation%s; this import removes none",
+                n_absent,
+                n_absent == 1 ? "" : "s"));
+    }
+    if (n_removed > CHANGE_SET_MAX) {
+        http_problemf(
+            in->answer,
+            MHD_HTTP_UNPROCESSABLE_CONTENT,
+            "one import removes at most %d reservations; nothing is imported",
+            CHANGE_SET_MAX);
+        return false;
+    }
+
+    bool is_good = n_removed == 0 || reservation_import_allocate(in, in->call->n_items + n_removed);
+
+    for (size_t i = 0; is_good && i < c->entries.n; i++) {
+        is_good = as_prunable(c, i) == NULL || add_removal(c, i);
+    }
+    return is_good;
+}
+
+/* --- the whole comparison --- */
 
 /* Each row is new, the same, or a change. @csv is at the first, and @rows has an entry for each. */
 static bool compare_all(
@@ -202,12 +259,9 @@ static bool compare_all(
     const bool is_good = ARRAY_RESERVE(c.entries.at, c.max_entries, 1) &&
                          reservations_scan(in->request, in->answer, &scan, SIZE_MAX) &&
                          !c.arena.is_exhausted && match_pair(csv, rows, c.entries) &&
-                         compare_rows(&c, rows);
+                         compare_rows(&c, rows) && handle_absent(&c);
 
-    if (is_good) {
-        note_absent(&c);
-        in->import->settings_version = scan.version;
-    }
+    in->import->settings_version = scan.version;
     arena_deinit(&c.arena);
     free(c.stored);
     free(c.entries.at);
@@ -331,7 +385,8 @@ static bool read_rows(
         json_decref(row.fields);
         json_decref(row.fault);
     }
-    is_read = is_read && compare_all(in, start, entries) && check_memory(in, text, n);
+    is_read =
+        is_read && compare_all(in, start, entries) && check_memory(in, text, in->call->n_items);
     free(entries.at);
     return is_read;
 }

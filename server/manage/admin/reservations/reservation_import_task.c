@@ -78,6 +78,9 @@ static enum outcome judge(const struct network_map *map, struct call *call, unsi
     struct call_item *item = &call->items[i];
     struct operator_reservation row;
 
+    if (w->is_removal) {
+        return OUTCOME_DONE;
+    }
     item->detail = w->is_unreadable ? item->detail : complete(map, &call->arena, w, &row);
     if (w->is_unreadable || item->detail != NULL) {
         return OUTCOME_INVALID;

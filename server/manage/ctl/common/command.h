@@ -65,6 +65,7 @@ enum ctl_exit {
     X(FOR_NOW, "for-now", 0, NULL, "the other nodes are off, and rejoin by themselves when they start")   \
     X(PARTIAL, "partial", 0, NULL, "continue if some parts are refused")                                  \
     X(UPDATE, "update", 0, NULL, "also change the reservations that differ from their rows")              \
+    X(PRUNE, "prune", 0, NULL, "also remove the reservations of --where that the file lacks") \
     X(STRICT, "strict", 0, NULL, "fail if the file contains a line that cannot be read")                  \
     X(ALL_NODES, "all-nodes", 'a', NULL, "also compare the digests of all nodes")                         \
     X(SOCKET, "socket", 's', "PATH", "socket of the node to ask")                                         \

@@ -5,10 +5,13 @@
 #include "base/utf8.h"
 #include "server/config/read_file.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/api/where_query.h"
 #include "server/manage/ctl/import/import_ask.h"
 #include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/review_text.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
+#include "server/manage/ctl/settings/settings.h"
 #include "server/services/json/member.h"
 
 /* CSV import of reservations. The command uploads the file, and the node parses it. */
@@ -34,7 +37,9 @@ static void count_row(struct csv_import *in, const json_t *result)
     struct import_counts *c = &in->counts;
 
     if (strcmp(outcome, "done") == 0) {
-        ++*(has_changes ? &c->n_changed : &c->n_new);
+        ++*(member_is_true(result, "removes") ? &c->n_removed
+            : has_changes                     ? &c->n_changed
+                                              : &c->n_new);
     } else if (strcmp(outcome, "stale") == 0) {
         ++*(json_object_get(result, "detail") != NULL ? &c->n_differing : &c->n_same);
     } else {
@@ -45,26 +50,33 @@ static void count_row(struct csv_import *in, const json_t *result)
 static int send_file(struct csv_import *in, bool is_dry_run)
 {
     const char *charset = in->charset;
+    const bool is_pinned = !is_dry_run && has(in, CTL_OPTION_PRUNE); /* to what it has shown */
     char type[128];
-    char query[128 + 3 * IMPORT_COLUMNS_MAX];
+    char query[CTL_QUERY_MAX + 3 * IMPORT_COLUMNS_MAX], etag[24];
     struct node_response answer;
     const struct node_request request = { .socket = ctl_socket(in->line),
                                           .route = REQUEST(import_reservations),
                                           .query = query,
                                           .body = in->file,
                                           .type = type,
+                                          .if_match = is_pinned ? etag : NULL,
                                           .file = in->path };
 
+    (void)snprintf(etag, sizeof etag, "\"%lld\"", member_number(in->answer, "etag"));
     (void)snprintf(
         type, sizeof type, "text/csv%s%s", charset ? "; charset=" : "", charset ? charset : "");
     (void)snprintf(
         query,
         sizeof query,
-        "dry-run=%s%s%s%s",
+        "dry-run=%s%s%s%s%s",
         is_dry_run ? "yes" : "no",
         has(in, CTL_OPTION_PARTIAL) ? "&partial=yes" : "",
         has(in, CTL_OPTION_UPDATE) ? "&update=yes" : "",
+        has(in, CTL_OPTION_PRUNE) ? "&prune=yes" : "",
         has(in, CTL_OPTION_EDIT_SETTINGS) ? "&edit-settings=yes" : "");
+    if (!ctl_add_where(in->line, query, sizeof query)) {
+        return CTL_USAGE;
+    }
     if (in->columns != NULL && in->columns[0] != '\0' &&
         !url_add_parameter(query, sizeof query, "columns", in->columns)) {
         return ctl_fail(CTL_USAGE, "--columns is too long");
@@ -102,7 +114,11 @@ static void print_row_errors(const struct csv_import *in)
         const json_t *result = json_array_get(results, i);
         const char *detail = json_string_value(json_object_get(result, "detail"));
 
-        if (detail != NULL) {
+        if (detail != NULL && member_is_true(result, "removes")) {
+            (void)snprintf(
+                prefix, sizeof prefix, "%.16s is not removed: ", member_text(result, "id"));
+            table_print_error(prefix, detail);
+        } else if (detail != NULL) {
             (void)snprintf(
                 prefix,
                 sizeof prefix,
@@ -137,13 +153,38 @@ static void print_changes(FILE *to, const json_t *result)
     }
 }
 
+static void print_removals(const struct csv_import *in)
+{
+    const json_t *results = json_object_get(in->answer, "results");
+
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        const json_t *result = json_array_get(results, i);
+        char *former = member_is_true(result, "removes")
+                           ? json_dumps(json_object_get(result, "former"), 0)
+                           : NULL;
+
+        if (former != NULL) {
+            review_text_line("not in the file: %s", former);
+        }
+        free(former);
+    }
+}
+
+static bool may_update(const struct csv_import *in)
+{
+    return has(in, CTL_OPTION_UPDATE) || has(in, CTL_OPTION_PRUNE);
+}
+
 static int finish(const struct csv_import *in, bool is_done)
 {
     const json_t *results = json_object_get(in->answer, "results");
 
     print_row_errors(in);
     for (size_t i = 0; !ctl_wants_json(in->line) && i < json_array_size(results); i++) {
-        print_changes(has(in, CTL_OPTION_UPDATE) ? stdout : stderr, json_array_get(results, i));
+        print_changes(may_update(in) ? stdout : stderr, json_array_get(results, i));
+    }
+    if (!ctl_wants_json(in->line)) {
+        print_removals(in);
     }
     return reservation_import_report(in->line, &in->counts, is_done, in->answer);
 }
@@ -157,7 +198,7 @@ static bool would_update_help(const struct csv_import *in)
            json_object_get(json_array_get(results, i), "changes") == NULL) {
         i++;
     }
-    return i < json_array_size(results) && !has(in, CTL_OPTION_UPDATE);
+    return i < json_array_size(results) && !may_update(in);
 }
 
 /* Does a dry run first, because only a successful response has the results of all rows. */
@@ -172,11 +213,23 @@ static int import_file(struct csv_import *in)
         (void)finish(in, false);
         return ctl_fail(
             CTL_REFUSED,
-            "nothing is imported; next step: %scorrect or remove these rows, or import the others "
-            "with --partial",
-            would_update_help(in) ? "apply the differences with --update, " : "");
+            "nothing is imported; next step: %scorrect or remove these rows%s",
+            would_update_help(in) ? "apply the differences with --update, " : "",
+            has(in, CTL_OPTION_PRUNE) ? "" : ", or import the others with --partial");
     }
-    exit = in->counts.n_new + in->counts.n_changed == 0 ? CTL_DONE : send_file(in, false);
+    if (in->counts.n_removed > 0 && !has(in, CTL_OPTION_YES)) {
+        (void)finish(in, false);
+        (void)fflush(stdout);
+        if (!ctl_is_interactive(in->line)) {
+            return ctl_fail(CTL_REFUSED, "nothing is changed; add --yes to remove these");
+        }
+        if (!ctl_confirm(stdin, "import this, and remove these?", false)) {
+            return ctl_fail(CTL_REFUSED, "nothing is changed");
+        }
+    }
+    if (in->counts.n_new + in->counts.n_changed + in->counts.n_removed > 0) {
+        exit = send_file(in, false);
+    }
     return exit != CTL_DONE ? exit : finish(in, true);
 }
 

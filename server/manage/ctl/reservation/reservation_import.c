@@ -247,13 +247,15 @@ int reservation_import_report(
 {
     if (ctl_wants_json(line)) {
         (void)ctl_print_json(json_pack(
-            "{s:b, s:I, s:I, s:I, s:I, s:I, s:O*, s:O*}",
+            "{s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:O*, s:O*}",
             "dry_run",
             !is_done,
             "imported",
             (json_int_t)c->n_new,
             "changed",
             (json_int_t)c->n_changed,
+            "removed",
+            (json_int_t)c->n_removed,
             "unchanged",
             (json_int_t)c->n_same,
             "differing",
@@ -273,6 +275,9 @@ int reservation_import_report(
             c->n_refused);
         if (c->n_changed > 0) {
             (void)printf("; %s: %u", is_done ? "changed" : "would change", c->n_changed);
+        }
+        if (c->n_removed > 0) {
+            (void)printf("; %s: %u", is_done ? "removed" : "would remove", c->n_removed);
         }
         if (c->n_differing > 0) {
             (void)printf("; different, and left out: %u", c->n_differing);

@@ -7,7 +7,7 @@
 #include "server/manage/ctl/common/command.h"
 
 struct import_counts {
-    unsigned n_new, n_changed, n_same, n_refused;
+    unsigned n_new, n_changed, n_removed, n_same, n_refused;
     unsigned n_differing; /* neither applied nor refused */
 };
 
