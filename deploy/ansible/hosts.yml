@@ -9,3 +9,4 @@ leasehold:
     leasehold_package: leasehold_0.10.0_amd64.deb
     leasehold_interface: eth0
     leasehold_settings: network.yaml
+    # leasehold_reservations: hosts.csv

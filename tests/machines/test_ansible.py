@@ -17,7 +17,10 @@ SETTINGS = """\
 networks:
   - name: lan
     subnets: [{subnet: 192.168.1.0/24, pools: [{range: 192.168.1.100-192.168.1.200}]}]
+  - {name: far, subnets: [{subnet: 10.9.0.0/16}]}
 """
+HOSTS = "address,hw-address\n" + "".join(f"10.9.{1 + i // 250}.{1 + i % 250},02:00:00:00:{i >> 8:02x}:{i & 255:02x}\n"
+                                         for i in range(500))
 # Ansible's connection `chroot` runs PROGRAM ROOT COMMAND...: here inside of a machine that runs.
 ENTER = """#!/bin/sh
 shift
@@ -40,7 +43,7 @@ def desk(machines, lab):
     with open(os.path.join(folder, "hosts.yml")) as f:
         hosts = re.sub(r"leasehold_package: .*", "leasehold_package: leasehold.deb", f.read())
     newcomer = f"    dhcp{NEWCOMER}: {{ansible_host: 10.0.0.{NEWCOMER}, leasehold_node: {NEWCOMER}}}\n"
-    hosts = hosts.replace("  vars:", f"{newcomer}  vars:")
+    hosts = hosts.replace("  vars:", f"{newcomer}  vars:").replace("# leasehold_reservations", "leasehold_reservations")
     for number, machine in machines.items():
         enter = os.path.join(folder, f"enter-{number}")
         with open(enter, "w") as f:
@@ -54,6 +57,8 @@ def desk(machines, lab):
         f.write(hosts)
     with open(os.path.join(folder, "network.yaml"), "w") as f:
         f.write(SETTINGS)
+    with open(os.path.join(folder, "hosts.csv"), "w") as f:
+        f.write(HOSTS)
     return folder
 
 
@@ -105,6 +110,7 @@ def test_three_machines_are_made_by_the_role_and_a_fourth_joins(desk, machines):
         assert wait_for(lambda m=machine: serving(m) == list(NODES), 30), machine.log()
         assert "192.168.1.100-192.168.1.200" in machine.sh("leasehold settings show")
         assert machine.sh("find / -xdev -name 'ca.key'") == ""
+        assert machine.sh("stat -c '%U %a' /etc/leasehold/node.key") == "leasehold 600\n"
     assert play(desk) == [0, 0, 0]
 
     started = started_at(machines)
@@ -127,6 +133,7 @@ def test_a_new_cluster_is_made_by_setup_and_join(desk, machines):
     for machine in machines.values():
         assert wait_for(lambda m=machine: serving(m) == [*NODES, NEWCOMER], 30), machine.log()
         assert "192.168.1.100-192.168.1.200" in machine.sh("leasehold settings show")
+        assert machine.sh("leasehold reservation list").count(" command ") == 500
         assert ":8443" in machine.sh("leasehold dashboard")
     assert play(desk, *usual) == [0, 0, 0, 0]
 

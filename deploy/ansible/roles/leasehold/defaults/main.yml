@@ -9,8 +9,17 @@ leasehold_witness: false
 # The notify section of node.yaml, and its secret files: {NAME: content} becomes /etc/leasehold/NAME.
 leasehold_notify: {}
 leasehold_notify_secrets: {}
-# The first settings: a file on the control node. Change them later with `leasehold settings edit`.
+# The settings: a file on the control node, which each run applies. With false, it only begins a new cluster.
 leasehold_settings: network.yaml
+leasehold_apply_settings: true
+# True: apply them even if the change is harmful, or set up while another DHCP server answers. Give it for one run, with -e.
+leasehold_force: false
+# Reservations: a CSV file in UTF-8 on the control node, which each run imports. If it is empty, there is none.
+leasehold_reservations: ""
+# Which reservations are removed if that file lacks them: [network=physics], or [origin=command] for all outside the settings.
+leasehold_prune: []
+# Where a node keeps its copies of both files. The cluster knows the file of its settings by this path.
+leasehold_copies: /var/cache/leasehold-ansible
 # The interface of the first host at whose address the other nodes and the dashboard's users reach it.
 leasehold_interface: "{{ leasehold_links[0].interface }}"
 # The first password of the dashboard's account admin. If it is empty, there is no account.

@@ -60,3 +60,12 @@
 - name: Make or keep a cluster that nodes join by token
   ansible.builtin.include_tasks: setup.yml
   when: not leasehold_has_ca | bool
+
+# The nodes must run the new program before it reads the files.
+- name: Restart what has changed
+  ansible.builtin.meta: flush_handlers
+
+- name: Apply the settings and the reservations
+  ansible.builtin.import_tasks: declare.yml
+  when: not (ansible_check_mode and leasehold_is_fresh | default(false) | bool)
+  tags: declare

@@ -1,0 +1,68 @@
+"""The real Ansible declares settings and 500 reservations by the role, and changes nothing on its second run."""
+import os
+import re
+import shutil
+import subprocess
+
+import pytest
+from commands import do
+from conftest import LEASEHOLD, ROOT, serving
+
+SETTINGS = """\
+pair-serves-alone: yes
+networks:
+  - name: lan
+    subnets:
+      - subnet: 192.168.77.0/24
+        pools: [{range: 192.168.77.100-192.168.77.150}]
+        options: {routers: 192.168.77.254, domain-name-servers: 192.168.77.53}
+  - name: physics
+    subnets:
+      - subnet: 10.9.0.0/16
+        options: {routers: 10.9.0.1, domain-name-servers: 192.168.77.53}
+        reservations: [{hw-address: 02:00:00:00:ff:09, address: 10.9.0.9}]
+"""
+HOSTS = ["address,hw-address,comment,options\n"] + [
+    f'10.9.{1 + i // 250}.{1 + i % 250},02:00:00:00:{i >> 8:02x}:{i & 255:02x},Комната {i},"{{""routers"": ""10.9.0.2""}}"\n'
+    for i in range(500)]
+
+lab = serving(SETTINGS.replace("77.150", "77.120"), nodes=1)
+
+
+@pytest.fixture
+def play(lab, tmp_path):
+    """Runs the role's last steps on this host, whose commands reach the lab's node. Returns the tasks that changed something,
+    or what the play has said if it fails."""
+    shutil.copytree(os.path.join(ROOT, "deploy", "ansible"), tmp_path, dirs_exist_ok=True)
+    (tmp_path / "hosts.yml").write_text(
+        "leasehold:\n  hosts: {dhcp1: {ansible_connection: local, ansible_become: false}}\n"
+        f"  vars: {{ansible_python_interpreter: /usr/bin/python3, leasehold_copies: {tmp_path}/copies,\n"
+        "         leasehold_reservations: hosts.csv, leasehold_prune: [network=physics]}\n")
+    environment = {"PATH": f"{os.path.dirname(LEASEHOLD)}:/usr/bin:/bin", "HOME": str(tmp_path), "LC_ALL": "C.UTF-8",
+                   "LEASEHOLD_SOCKET": lab.nodes[1].socket, "ANSIBLE_PIPELINING": "1", "ANSIBLE_REMOTE_TEMP": f"{tmp_path}/tmp"}
+
+    def run(settings, hosts, *more):
+        (tmp_path / "network.yaml").write_text(settings)
+        (tmp_path / "hosts.csv").write_text("".join(hosts))
+        done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "site.yml", "--tags", "declare", *more], cwd=tmp_path,
+                              env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=200)
+        return done.stdout + done.stderr if done.returncode != 0 else re.findall(r"the (\w+)\] \*+\nchanged:", done.stdout)
+    return run
+
+
+def test_a_play_declares_settings_and_reservations(lab, play):
+    def reserved():
+        return do(lab.nodes[1], "reservation", "list")
+
+    assert play(SETTINGS, HOSTS) == ["settings", "reservations"]
+    assert reserved().count("Комната") == 500
+    assert play(SETTINGS, HOSTS) == []
+
+    do(lab.nodes[1], "reservation", "add", "192.168.77.20", "--hw-address", "02:00:00:00:ff:20")
+    before, harmful = reserved(), SETTINGS.replace("routers: 10.9.0.1, ", "")
+    assert play("# a remark\n" + SETTINGS, HOSTS[:-1], "--check") == ["settings", "reservations"]
+    assert "harmful" in play(harmful, HOSTS[:-1])
+    assert reserved() == before and do(lab.nodes[1], "settings", "show") == SETTINGS
+
+    assert play(harmful, HOSTS[:-1], "-e", "leasehold_force=true") == ["settings", "reservations"]
+    assert reserved().count("Комната") == 499 and "192.168.77.20 " in reserved() and "10.9.0.9 " in reserved()
