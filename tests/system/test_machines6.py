@@ -179,7 +179,7 @@ def test_a_file_of_ipv4_tells_where_the_other_leases_are(lab):
 def test_a_refusal_of_settings_blames_no_reservation_that_is_for_ipv6_alone(lab):
     path = os.path.join(lab.folder, "moved.yaml")
     with open(path, "w") as f:
-        f.write(SETTINGS.replace("192.168.77.", "192.168.78."))
+        f.write(SETTINGS.replace("192.168.77.", "192.168.78.").replace("name: lan", "name: other"))
     lab.node.ctl("reservation", "add", "192.168.77.9", "--hw-address", "02:00:00:00:60:09")
     lab.node.ctl("reservation", "add", "fd77::9", "--duid", "0004fffe")
     assert "no subnet in these settings: 1 (192.168.77.9)" in complaint(lab, "settings", "apply", path).stderr

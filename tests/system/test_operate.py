@@ -251,7 +251,7 @@ def test_all_reservations_that_settings_leave_without_a_subnet_are_told_at_once(
     for address in left:
         do(roles.maker, "reservation", "add", address, "--client-id", f"0a{address[-2:]}")
     path = tmp_path / "network.yaml"
-    path.write_text("networks: [{name: lan, subnets: [{subnet: 10.9.0.0/24}]}]\n")
+    path.write_text("networks: [{name: other, subnets: [{subnet: 10.9.0.0/24}]}]\n")
     told = refused(roles.maker, "settings", "apply", str(path)).splitlines()[-1]
     assert "no subnet in these settings" in told and all(address in told for address in left)
     do(roles.maker, "reservation", "add", "--subnet", "192.168.77.0/24", "--client-id", "0a84", "--hostname", "free")

@@ -9,7 +9,7 @@
 #include "server/config/yaml_splice.h"
 #include "server/config/yaml_text.h"
 
-enum { NAMED_MAX = 6, TRIED_MAX = 16 };
+enum { N_SHOWN = 6, TRIED_MAX = 16 };
 
 struct mover {
     struct subnet_moves moves;
@@ -235,12 +235,12 @@ json_t *renumber_enumerate(json_t *list_take)
     char text[1024];
     struct strbuf out = strbuf_of(text, sizeof text);
 
-    for (size_t i = 0; i < n && i < NAMED_MAX; i++) {
+    for (size_t i = 0; i < n && i < N_SHOWN; i++) {
         strbuf_separate(&out, i + 1 < n ? ", " : " and ");
         strbuf_printf(&out, "%.120s", json_string_value(json_array_get(list_take, i)));
     }
-    if (n > NAMED_MAX) {
-        strbuf_printf(&out, " and %zu more", n - NAMED_MAX);
+    if (n > N_SHOWN) {
+        strbuf_printf(&out, " and %zu more", n - N_SHOWN);
     }
     json_decref(list_take);
     return json_string(text);

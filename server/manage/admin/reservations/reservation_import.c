@@ -15,7 +15,8 @@
 #include "server/services/json/member.h"
 
 /* POST /v1/reservations:import: adds many reservations from JSON or CSV, and on request changes
- * those that differ from a CSV file, or removes those that it lacks. By default it does all or none. */
+ * those that differ from a CSV file, or removes those that it lacks. By default it does all or
+ * none. */
 
 /* Each may take much of the memory. */
 static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;

@@ -52,7 +52,8 @@ struct reservation_reading {
     json_t *columns;                       /* of a CSV file */
 };
 
-/* Makes room for @n rows and their items, and keeps those that there are. Returns false when out of memory. */
+/* Makes room for @n rows and their items, and keeps those that there are. Returns false when out
+ * of memory. */
 bool reservation_import_allocate(struct reservation_reading *in, size_t n);
 
 /* Parses @keys for row @i. They are those of network.yaml, plus `network`, which it removes.

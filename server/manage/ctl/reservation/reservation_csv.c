@@ -11,7 +11,6 @@
 #include "server/manage/ctl/output/review_text.h"
 #include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
-#include "server/manage/ctl/settings/settings.h"
 #include "server/services/json/member.h"
 
 /* CSV import of reservations. The command uploads the file, and the node parses it. */
