@@ -75,6 +75,9 @@ static void explain(const struct argument_check *c, struct strbuf *text)
     for (unsigned i = 0; i < c->n; i++) {
         nearest_try(&nearest, c->names[i]);
     }
+    if (nearest.best != NULL && 2 * edit_distance(name, nearest.best) > strlen(name)) {
+        nearest.best = NULL; /* any two short words are near, such as "mac" and "tag" */
+    }
     if (c->n == 0) {
         strbuf_printf(text, "this request takes none");
     } else if (nearest.best != NULL) {
