@@ -179,28 +179,34 @@ static bool is_unambiguous(const struct reservation *r, const struct option_spec
            settings_option_in(r->options6, OPTION6_DOMAIN_SEARCH) != NULL;
 }
 
-/* Writes each option by name and as text, or else by code and in hex, which fits any type. */
+/* Writes @o by name and as text, or else by code and in hex, which fits any type. */
+static void set_option(
+    struct fields *w, const struct reservation *r, const struct option_value *o, bool is_ipv6)
+{
+    const struct option_spec *known = is_ipv6 ? option6_spec(o->code) : option_spec(o->code);
+    const struct option_spec *spec = w->is_literal ? NULL : known;
+    json_t *value = o->withheld    ? json_pack("{s:b}", "send", false)
+                    : spec != NULL ? option_json(spec, o->value)
+                                   : NULL;
+    const bool has_name = spec != NULL && value != NULL && is_unambiguous(r, spec);
+    char code[sizeof "option-65535"];
+
+    value = value != NULL ? value : octets_of(w, o, is_ipv6);
+    (void)snprintf(code, sizeof code, "option-%u", o->code);
+    set(w,
+        has_name ? spec->name : code,
+        o->forced ? json_pack("{s:b, s:o}", "force", true, "value", value) : value);
+}
+
 static void set_options(
     struct fields *w, const char *key, const struct reservation *r, bool is_ipv6)
 {
     const struct option_list list = is_ipv6 ? r->options6 : r->options;
-    struct fields options = { .object = list.n == 0 ? NULL : json_object() };
-    char code[sizeof "option-65535"];
+    struct fields options = { .object = list.n == 0 ? NULL : json_object(),
+                              .is_literal = w->is_literal };
 
-    for (const struct option_value *o = list.at; list.n > 0 && o < list.at + list.n; o++) {
-        const struct option_spec *spec = w->is_literal ? NULL
-                                         : is_ipv6     ? option6_spec(o->code)
-                                                       : option_spec(o->code);
-        json_t *value = o->withheld    ? json_pack("{s:b}", "send", false)
-                        : spec != NULL ? option_json(spec, o->value)
-                                       : NULL;
-        const bool has_name = spec != NULL && value != NULL && is_unambiguous(r, spec);
-
-        value = value != NULL ? value : octets_of(w, o, is_ipv6);
-        (void)snprintf(code, sizeof code, "option-%u", o->code);
-        set(&options,
-            has_name ? spec->name : code,
-            o->forced ? json_pack("{s:b, s:o}", "force", true, "value", value) : value);
+    for (unsigned i = 0; i < list.n; i++) {
+        set_option(&options, r, &list.at[i], is_ipv6);
     }
     if (list.n > 0) {
         w->has_failed = w->has_failed || options.has_failed;
