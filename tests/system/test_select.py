@@ -77,6 +77,7 @@ def test_no_route_ignores_a_parameter(lab):
             _, _, text = ask_for_text(lab.node, method, re.sub(r"\{\w+\}", "1", path) + "?netwrok=lan")
             assert r'there is no key \"netwrok\"' in text, (method, path, text)
     assert 'did you mean "network"?' in ask(lab, "reservations?netwrok=lan", status=400)["detail"]
+    assert len(ask(lab, "reservations?&tag=lab&&")["reservations"]) == 1
     assert "twice" in ask(lab, "names?network=lan&network=vlan40", status=400)["detail"]
     assert "network: expected" in ask(lab, "reservations?network=", status=400)["detail"]
     assert "no such function" in ask(lab, "sql", "POST", {"sql": "select meets(0, 'lan')"}, status=400)["detail"]

@@ -48,7 +48,9 @@ static enum MHD_Result check_argument(
     unsigned i = 0;
 
     (void)kind;
-    (void)value;
+    if (name[0] == '\0' && value == NULL) { /* nothing stands beside an & */
+        return MHD_YES;
+    }
     while (i < c->n && strcasecmp(c->names[i], name) != 0) { /* as libmicrohttpd looks it up */
         i++;
     }
