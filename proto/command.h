@@ -75,7 +75,8 @@ enum {
     SECRET_PART_MAX = 16384, /* the shown or the hidden part of one */
 };
 
-#define IMPORT_INSTANT_MAX_MS INT64_C(253402300799999) /* the end of the year 9999 */
+#define BLOCK_ID_MAX          UINT64_C(999999999999999) /* exact in JSON, and in a spreadsheet */
+#define IMPORT_INSTANT_MAX_MS INT64_C(253402300799999)  /* the end of the year 9999 */
 
 /* An offset from a base number: the compact form of a row number or version in a list. */
 struct distance {

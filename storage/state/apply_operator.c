@@ -261,6 +261,7 @@ int apply_block(const struct apply_context *a, struct result *result)
         .put_at = a->now,
         .comment = c->comment,
         .author = c->author,
+        .block_id = c->block_id,
     };
 
     if (is_other_version(find_block(a, &c->subject), c->expected_version)) {

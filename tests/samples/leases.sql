@@ -19,7 +19,7 @@ VALUES
     (3, 'command', 91200, 1772449200000, CAST('ada' AS BLOB), 3232235787, 3232235776, 1, x'020000000011', NULL, CAST('was promised to the lab' AS BLOB), NULL),
     (4, 'file', 90011, 1772445600000, NULL, NULL, 0, 1, x'3c22fb000102', NULL, CAST('registered laptop' AS BLOB), NULL),
     (5, 'file', 90011, 1772445600000, NULL, NULL, 0, 1, x'6e01d4000204', NULL, CAST('registered tablet' AS BLOB), NULL);
-INSERT INTO block VALUES
+INSERT INTO block (kind, value, version, put_at_ms, comment, author) VALUES
     ('hw-prefix', x'0c4789', 88001, 1772366400000, CAST('cameras that call home' AS BLOB), CAST('ada' AS BLOB)),
     ('address', x'c0a8016e', 90500, 1772446000000, CAST('the old router' AS BLOB), CAST('root' AS BLOB));
 

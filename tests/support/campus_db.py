@@ -51,7 +51,7 @@ ROWS = (
     SELECT n + 10, 'file', 1, :now, address(n * 5) + iif(n % 10, 0, 100), address(n * 5) & -256, 1, mac(n * 5 + (n % 50 = 1)),
         CAST('fixed-' || n AS BLOB)"""),
     (":leases / 100", "INSERT INTO label SELECT 'hw-address', mac(n * 100), 1, :now, CAST('label ' || n AS BLOB), NULL"),
-    (":leases / 100", "INSERT INTO block SELECT 'hw-address', mac(n * 100 + 2), 1, :now, NULL, NULL"),
+    (":leases / 100", "INSERT INTO block SELECT 'hw-address', mac(n * 100 + 2), 1, :now, NULL, NULL, NULL"),
     (":leases", """INSERT INTO event (sequence, at_ms, kind, node, address, client_key, hw_type, hw_address)
     SELECT n + 1000000, :now, 'bound', 1, address(n), key(n), 1, mac(n)"""),
     (":leases / 2", """INSERT INTO dns_record SELECT n + 100, :now, 0, 1, n + 1, 3600, 1, 1, 0, 0, octets(address(n)),

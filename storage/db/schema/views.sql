@@ -65,8 +65,7 @@ SELECT *,
         '0x' || lower(hex(vendor_class)), CAST(vendor_class AS TEXT)) AS vendor_class_text,
     iif(instr(user_class, x'00') OR CAST(user_class AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(user_class)), CAST(user_class AS TEXT)) AS user_class_text,
-    iif(instr(client_hostname, x'00') OR CAST(client_hostname AS TEXT) GLOB '*[^ -~]*',
-        '0x' || lower(hex(client_hostname)), CAST(client_hostname AS TEXT)) AS client_hostname_text,
+    CAST(client_hostname AS TEXT) AS client_hostname_text,
     strftime('%Y-%m-%d %H:%M:%f', started_at_wall / 1000.0, 'unixepoch') AS started_at,
     strftime('%Y-%m-%d %H:%M:%f', renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
     coalesce(strftime('%Y-%m-%d %H:%M:%f', expires_at_wall / 1000.0, 'unixepoch'), 'never') AS expires_at, -- the promise
@@ -111,7 +110,7 @@ SELECT
     l.address AS address_n,
     coalesce((SELECT iif(l.address >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length), s.id, NULL)
         FROM subnet AS s WHERE s.id <= l.address ORDER BY s.id DESC LIMIT 1), subnet_id) AS subnet_n,
-    client_hostname_text AS client_hostname, -- as sent, if an operator gave it another name
+    client_hostname_text AS client_hostname, -- the client's own, if it differs
     coalesce(waited_s, 0) AS waited_s,
     dns_name
 FROM lease_rows AS l
@@ -178,7 +177,10 @@ SELECT
     h.address AS address_n,
     label,
     expires_at,
-    expires_at_wall AS expires_at_ms
+    expires_at_wall AS expires_at_ms,
+    (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id
+            AND h.address >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length))
+        FROM subnet AS s WHERE s.id <= h.address ORDER BY s.id DESC LIMIT 1) AS network
 FROM history_rows AS h
 WHERE +prefix_length IS NULL; -- the + as for `state`
 
@@ -288,7 +290,8 @@ SELECT
             FROM subnet AS s WHERE s.id <= b.n ORDER BY s.id DESC LIMIT 1)
         WHEN 'address6' THEN (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id AND b.value <= s.last_n)
             FROM subnet6 AS s WHERE s.first_n <= b.value ORDER BY s.first_n DESC LIMIT 1)
-        ELSE b.network END AS TEXT) AS network
+        ELSE b.network END AS TEXT) AS network,
+    b.block_id
 FROM (
     SELECT *, lower(hex(value)) AS hex,
         put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall,
@@ -305,7 +308,7 @@ FROM (
             substr(hex(value), 29))), ':0', ':'), ':0', ':'), ':0', ':') AS words
     FROM (SELECT *, NULL AS class, NULL AS network FROM block
         UNION ALL
-        SELECT c.kind, c.value, s.applied_index, s.applied_at_ms, c.comment, NULL, c.class, c.network FROM class_block AS c, setting AS s)
+        SELECT c.kind, c.value, s.applied_index, s.applied_at_ms, c.comment, NULL, NULL, c.class, c.network FROM class_block AS c, setting AS s)
 ) AS b;
 
 CREATE VIEW blocks AS
@@ -500,8 +503,7 @@ SELECT
     e.at_wall AS at_ms,
     e.started_at_wall AS started_at_ms,
     e.expires_at_wall AS expires_at_ms,
-    iif(instr(e.client_hostname, x'00') OR CAST(e.client_hostname AS TEXT) GLOB '*[^ -~]*',
-        '0x' || lower(hex(e.client_hostname)), CAST(e.client_hostname AS TEXT)) AS client_hostname,
+    CAST(e.client_hostname AS TEXT) AS client_hostname,
     CASE WHEN e.address6 IS NOT NULL THEN 6 WHEN e.address IS NOT NULL THEN 4 END AS family,
     e.prefix_length,
     iif(e.address6 IS NULL, NULL, lower(hex(e.client_key))) AS duid,
