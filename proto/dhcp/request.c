@@ -161,6 +161,14 @@ char *request_client_name(const struct request *q, char *out)
     return text_host_name(q->host_name, out);
 }
 
+struct bytes request_original_name(const struct request *q, uint8_t buffer[LATIN_NAME_MAX])
+{
+    struct fqdn fqdn;
+    const bool has_fqdn = fqdn_parse(q->fqdn, &fqdn) == 0 && fqdn.n_raw > 0;
+
+    return latin_original(has_fqdn ? bytes_of(fqdn.raw, fqdn.n_raw) : q->host_name, buffer);
+}
+
 bool request_asks_for(const struct request *q, uint8_t code)
 {
     return q->parameters.n > 0 && memchr(q->parameters.at, code, q->parameters.n) != NULL;

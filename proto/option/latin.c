@@ -5,7 +5,12 @@
 #include "base/own.h"
 #include "base/utf8.h"
 
-enum { FIRST = 0xc0, PER_ROW = 16 };
+enum {
+    FIRST = 0xc0,
+    PER_ROW = 16,
+    LETTERS_MAX = sizeof "shch",
+    ERASED = 0xff, /* what a device reads from erased flash memory */
+};
 
 /* From U+00C0 on: 16 characters per row, two columns for each. */
 static const char rows[][2 * PER_ROW + 1] = {
@@ -21,28 +26,221 @@ static const char rows[][2 * PER_ROW + 1] = {
 /* U+0218 to U+021B, used in Romanian. */
 static const char later[] = "S s T t ";
 
-static const char *find(unsigned code)
+/* U+0430 to U+045F, as in passports. The capitals are U+0410 to U+042F, and U+0400 to U+040F. */
+static const char cyrillic[][LETTERS_MAX] = {
+    "a", "b", "v",  "g", "d",  "e",  "zh", "z",  "i",  "i",    "k",  "l", "m", "n", "o",  "p",
+    "r", "s", "t",  "u", "f",  "kh", "ts", "ch", "sh", "shch", "",   "y", "",  "e", "iu", "ia",
+    "e", "e", "dj", "g", "ie", "dz", "i",  "i",  "j",  "lj",   "nj", "c", "k", "i", "u",  "dz",
+};
+
+static bool is_ascii_letter(uint8_t c)
 {
-    if (code >= FIRST && code < FIRST + PER_ROW * ARRAY_LENGTH(rows)) {
-        return &rows[(code - FIRST) / PER_ROW][code % PER_ROW * 2];
-    }
-    return code >= 0x218 && code <= 0x21b ? &later[(code - 0x218) * 2] : "  ";
+    return ascii_lower((char)c) >= 'a' && ascii_lower((char)c) <= 'z';
 }
 
-char *latin_letters(struct bytes text, size_t *at, char out[LATIN_MAX])
+/* Writes the ASCII letters for the character @code. Returns false if none are known. */
+static bool find_letters(uint32_t code, char out[LETTERS_MAX])
 {
-    const uint8_t *octets = text.at + *at;
-    size_t length = utf8_length(octets, text.n - *at);
-    unsigned code = 0;
+    const char *two = "  ";
 
-    if (length == 2) {
-        code = (octets[0] & 0x1fu) << 6 | (octets[1] & 0x3fu);
-    } else if (length <= 1 && octets[0] != 0xff) { /* 0xff comes from erased flash memory */
-        code = octets[0];
+    if (code >= 0x400 && code < 0x460) {
+        const uint32_t small = code + (code < 0x410 ? 0x50 : code < 0x430 ? 0x20 : 0);
+
+        memcpy(out, cyrillic[small - 0x430], LETTERS_MAX);
+        out[0] = (char)(small != code && out[0] != '\0' ? out[0] - 'a' + 'A' : out[0]);
+        return true;
     }
-    *at += length > 0 ? length : 1;
-    memcpy(out, find(code), 2);
+    if (code >= FIRST && code < FIRST + PER_ROW * ARRAY_LENGTH(rows)) {
+        two = &rows[(code - FIRST) / PER_ROW][code % PER_ROW * 2];
+    } else if (code >= 0x218 && code <= 0x21b) {
+        two = &later[(code - 0x218) * 2];
+    }
+    memcpy(out, two, 2);
     out[2] = '\0';
     out[strcspn(out, " ")] = '\0';
-    return out;
+    return out[0] != '\0';
+}
+
+/* --- decoding --- */
+
+/* Returns the Cyrillic letter that @c is in code page 866, or 0. */
+static uint32_t letter_in_866(uint8_t c)
+{
+    static const uint16_t last[] = { 0x401, 0x451, 0x404, 0x454, 0x407, 0x457, 0x40e, 0x45e };
+
+    if (c >= 0x80 && c < 0xb0) {
+        return 0x410u + c - 0x80;
+    }
+    if (c >= 0xe0 && c < 0xf0) {
+        return 0x440u + c - 0xe0;
+    }
+    return c >= 0xf0 && c < 0xf8 ? last[c - 0xf0] : 0;
+}
+
+/* Returns whether an ASCII letter precedes or follows the @n bytes at @at. */
+static bool touches_letter(struct bytes raw, size_t at, size_t n)
+{
+    return (at > 0 && is_ascii_letter(raw.at[at - 1])) ||
+           (at + n < raw.n && is_ascii_letter(raw.at[at + n]));
+}
+
+/* Returns whether all bytes beyond ASCII are letters in code page 866, and form a word. One or two
+ * within a Latin word are rather letters with diacritics. */
+static bool is_in_866(struct bytes raw)
+{
+    bool has_word = false;
+
+    for (size_t at = 0; at < raw.n; at++) {
+        size_t n = 0;
+
+        while (at + n < raw.n && letter_in_866(raw.at[at + n]) != 0) {
+            n++;
+        }
+        has_word |= n > 2 || (n == 2 && !touches_letter(raw, at, n));
+        at += n;
+        if (at < raw.n && raw.at[at] >= 0x80) {
+            return false;
+        }
+    }
+    return has_word;
+}
+
+struct decoder {
+    struct bytes raw;
+    size_t at;
+    bool is_ascii, is_in_866;
+};
+
+static struct decoder decoder_of(struct bytes raw)
+{
+    uint8_t bits = 0;
+    size_t n = 0;
+
+    while (n < raw.n && raw.at[n] != '\0') {
+        bits |= raw.at[n++];
+    }
+    raw.n = n;
+    return (struct decoder){
+        .raw = raw,
+        .is_ascii = bits < 0x80,
+        .is_in_866 = bits >= 0x80 && !utf8_is_valid(raw) && is_in_866(raw),
+    };
+}
+
+/* Returns the next character, or 0 for an unknown byte. *@ret_read are its bytes. */
+static uint32_t next_character(struct decoder *d, struct bytes *ret_read)
+{
+    const size_t at = d->at;
+    const uint8_t c = d->raw.at[at];
+    const size_t n = d->is_in_866 ? 0 : utf8_length(d->raw.at + at, d->raw.n - at);
+
+    *ret_read = bytes_slice(d->raw, at, n > 0 ? n : 1);
+    d->at += ret_read->n;
+    if (c < 0x80) {
+        return c;
+    }
+    if (d->is_in_866) {
+        return letter_in_866(c);
+    }
+    if (n > 0) {
+        return utf8_code(ret_read->at, n);
+    }
+    return c >= FIRST && c != ERASED && touches_letter(d->raw, at, 1) ? c : 0;
+}
+
+/* --- the two forms --- */
+
+/* Appends @piece to the *@n bytes of @buffer. Returns false if it does not fit. */
+static bool append(uint8_t buffer[LATIN_NAME_MAX], size_t *n, struct bytes piece)
+{
+    if (*n + piece.n > LATIN_NAME_MAX) {
+        return false;
+    }
+    memcpy(buffer + *n, piece.at, piece.n);
+    *n += piece.n;
+    return true;
+}
+
+static bool is_only_a_remainder(struct bytes name)
+{
+    bool has_unknown = false;
+
+    for (size_t i = 0; i < name.n && name.at[i] != '.'; i++) {
+        if (is_ascii_letter(name.at[i])) {
+            return false;
+        }
+        has_unknown |= name.at[i] >= 0x80 && name.at[i] != ERASED;
+    }
+    return has_unknown;
+}
+
+struct bytes latin_spell(struct bytes raw, uint8_t buffer[LATIN_NAME_MAX])
+{
+    struct decoder d = decoder_of(raw);
+    bool fits = true;
+    size_t n = 0;
+
+    if (d.is_ascii) {
+        return d.raw;
+    }
+    while (fits && d.at < d.raw.n) {
+        char letters[LETTERS_MAX];
+        struct bytes read;
+        const bool is_known = find_letters(next_character(&d, &read), letters);
+
+        fits = append(buffer, &n, is_known ? bytes_of_text(letters) : read);
+    }
+    return bytes_of(buffer, is_only_a_remainder(bytes_of(buffer, n)) ? 0 : n);
+}
+
+/* Returns how the original shows the character @code, which was @read. @piece may hold that. */
+static struct bytes original_of(uint32_t code, struct bytes read, bool is_first, char piece[3])
+{
+    if (code == 0) {
+        piece[0] = '%';
+        piece[1] = "0123456789ABCDEF"[read.at[0] >> 4];
+        piece[2] = "0123456789ABCDEF"[read.at[0] & 15];
+        return bytes_of(piece, read.at[0] == ERASED ? 0 : 3);
+    }
+    if (code < 0x80) {
+        const bool is_kept = is_ascii_letter(read.at[0]) || (code >= '0' && code <= '9') ||
+                             (!is_first && strchr(" -._", (int)code) != NULL);
+
+        return bytes_of(read.at, is_kept ? 1 : 0);
+    }
+    if (read.n > 1) {
+        return bytes_of(read.at, utf8_is_hidden(code) ? 0 : read.n);
+    }
+    piece[0] = (char)(0xc0 | code >> 6);
+    piece[1] = (char)(0x80 | (code & 0x3f));
+    return bytes_of(piece, 2);
+}
+
+struct bytes latin_original(struct bytes raw, uint8_t buffer[LATIN_NAME_MAX])
+{
+    struct decoder d = decoder_of(raw);
+    bool fits = !d.is_ascii;
+    size_t n = 0;
+
+    while (fits && d.at < d.raw.n) {
+        char piece[3];
+        struct bytes read;
+        const uint32_t code = next_character(&d, &read);
+
+        fits = append(buffer, &n, original_of(code, read, n == 0, piece));
+    }
+    while (n > 0 && (buffer[n - 1] == ' ' || buffer[n - 1] == '.')) {
+        n--;
+    }
+    return bytes_of(buffer, latin_is_original(bytes_of(buffer, n)) ? n : 0);
+}
+
+bool latin_is_original(struct bytes name)
+{
+    for (size_t i = 0; i < name.n; i++) {
+        if (name.at[i] >= 0x80 || name.at[i] == '%') {
+            return true;
+        }
+    }
+    return false;
 }

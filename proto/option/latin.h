@@ -3,15 +3,35 @@
 
 #include "base/bytes.h"
 
-/* Transliterates Latin letters with diacritics to ASCII, for host names. */
+/*
+ * Host names beyond ASCII: their spelling in ASCII letters, for DNS and for programs, and their
+ * original, for people.
+ *
+ * No option states the encoding of a name. Windows uses its OEM code page ([MS-DHCPE], note to
+ * 2.2.1), which is 866 for Russian. Android transliterates the name itself, and other systems pass
+ * on what they were given, usually UTF-8. So a name is read as UTF-8, or else as code page 866 if
+ * it consists of Cyrillic words there. In any other name, a byte beside an ASCII letter is taken
+ * for ISO 8859-1, and the others are unknown.
+ */
 
-enum { LATIN_MAX = 3 }; /* two letters and a NUL */
+enum { LATIN_NAME_MAX = 253 };
 
 /*
- * Writes the ASCII letters for the character of @text at *@at, and advances past it: "u" for u with
- * an umlaut, "" for a character that has none. A byte that is not valid UTF-8 is read as ISO
- * 8859-1. Returns @out.
+ * Returns @raw up to its first NUL, with Cyrillic letters and those with diacritics spelled in
+ * ASCII. All else stays. The result is empty if other letters would leave only digits and signs of
+ * the first label. It is in @buffer, unless @raw is ASCII.
  */
-char *latin_letters(struct bytes text, size_t *at, char out[LATIN_MAX]);
+struct bytes latin_spell(struct bytes raw, uint8_t buffer[LATIN_NAME_MAX]);
+
+/*
+ * Returns @raw as UTF-8 in @buffer, or nothing if it is ASCII. An unknown byte is written as %XX.
+ * Invisible characters are left out, and so is all of ASCII but letters, digits, and inner spaces,
+ * hyphens, dots and underscores: nothing remains that a shell, a spreadsheet or HTML acts on.
+ */
+struct bytes latin_original(struct bytes raw, uint8_t buffer[LATIN_NAME_MAX]);
+
+/* Returns whether @name is a result of latin_original(), and not one of text_host_name(). The rules
+ * of the log depend on it. */
+bool latin_is_original(struct bytes name);
 
 #endif

@@ -50,18 +50,11 @@ static void add_character(struct host_name *name, char c)
 char *text_host_name(struct bytes raw, char *out)
 {
     struct host_name name = { .out = out };
-    size_t at = 0;
+    uint8_t buffer[LATIN_NAME_MAX];
+    const struct bytes spelled = latin_spell(raw, buffer);
 
-    while (at < raw.n && raw.at[at] != '\0') {
-        char letters[LATIN_MAX];
-
-        if (raw.at[at] < 0x80) {
-            add_character(&name, (char)raw.at[at++]);
-            continue;
-        }
-        for (const char *c = latin_letters(raw, &at, letters); *c != '\0'; c++) {
-            add_character(&name, *c);
-        }
+    for (size_t i = 0; i < spelled.n; i++) {
+        add_character(&name, (char)spelled.at[i]);
     }
     name.n -= name.n > 0 && out[name.n - 1] == '.';
     out[name.n] = '\0';

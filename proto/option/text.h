@@ -16,8 +16,8 @@ struct bytes text_of_octets(struct bytes octets);
 
 /*
  * Sanitises a client's host name @raw into @out, TEXT_HOST_NAME_MAX bytes. It keeps letters,
- * digits, '-', '_' and '.' up to the first NUL, and removes diacritics (latin.h). Labels are
- * truncated at 63, are never empty, and never begin with '-'. The result may be empty. Returns
+ * digits, '-', '_' and '.' up to the first NUL, and spells other letters in ASCII (latin.h). Labels
+ * are truncated at 63, are never empty, and never begin with '-'. The result may be empty. Returns
  * @out.
  */
 char *text_host_name(struct bytes raw, char *out);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "proto/option/latin.h"
 
 static bool is_digit(uint8_t c)
 {
@@ -91,6 +92,20 @@ struct bytes name_label(struct bytes name, struct bytes zone, uint8_t buffer[NAM
         is_in_run = !is_letter(c);
     }
     return bytes_of(buffer, without_last_hyphens(buffer, n));
+}
+
+void name_carry_over(
+    struct bytes old_name, struct bytes old_own, struct bytes *name, struct bytes *own)
+{
+    if (latin_is_original(*own)) { /* the client has sent it, though it may have no spelling */
+        return;
+    }
+    if (name->n == 0 && !latin_is_original(old_own)) { /* none sent, none configured (any more) */
+        *name = old_own.n > 0 ? old_own : old_name;
+    } else if (own->n == 0 && (name->n == 0 || bytes_equal(*name, old_name))) {
+        *name = old_name;
+        *own = old_own;
+    }
 }
 
 bool name_is_label(struct bytes label)

@@ -16,6 +16,11 @@
  */
 struct bytes name_label(struct bytes name, struct bytes zone, uint8_t buffer[NAME_LABEL_MAX]);
 
+/* Completes the host name of a renewal and the client's own name beside it, *@name and *@own, with
+ * those of its lease. */
+void name_carry_over(
+    struct bytes old_name, struct bytes old_own, struct bytes *name, struct bytes *own);
+
 /* Returns true if @label is a possible non-empty result of name_label(). */
 bool name_is_label(struct bytes label);
 

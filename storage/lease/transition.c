@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "storage/lease/hold.h"
+#include "storage/lease/name.h"
 
 /*
  *                 Bind by anyone                    Bind by its client
@@ -127,11 +128,7 @@ static void carry_over(const struct lease *old, struct lease *row)
         row->relay = old->relay;
         row->agent_info = old->agent_info;
     }
-    if (row->hostname.n == 0) { /* no name in this message, and none configured (any more) */
-        row->hostname = old->client_hostname.n > 0 ? old->client_hostname : old->hostname;
-    } else if (row->client_hostname.n == 0 && bytes_equal(row->hostname, old->hostname)) {
-        row->client_hostname = old->client_hostname;
-    }
+    name_carry_over(old->hostname, old->client_hostname, &row->hostname, &row->client_hostname);
 #define KEEP(member, max, is_kept, ...) \
     row->member = (is_kept) && row->member.n == 0 ? old->member : row->member;
 #define KEEP_NUMBER(member, is_kept, ...) \

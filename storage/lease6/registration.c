@@ -1,5 +1,7 @@
 #include "storage/lease6/registration.h"
 
+#include "proto/option/latin.h"
+
 /*
  * A registered address is not a lease. Anyone on a link can register any address of it, and that
  * may lie inside a delegated prefix, whereas leases never overlap. So the rules for leases and
@@ -176,7 +178,7 @@ struct lease6 registration_row(
     row.client.link_address = c->client.link_address;
     row.client.interface_id = c->client.interface_id;
     row.client.remote_id = c->client.remote_id;
-    if (c->hostname.n > 0) {
+    if (c->hostname.n > 0 || latin_is_original(c->client_hostname)) {
         row.hostname = c->hostname;
         row.client_hostname = c->client_hostname;
     }

@@ -1,6 +1,7 @@
 #include "storage/lease6/transition.h"
 
 #include "storage/lease/hold.h"
+#include "storage/lease/name.h"
 
 static struct bytes either(struct bytes first, struct bytes second)
 {
@@ -16,11 +17,7 @@ static void carry_over(const struct lease6 *old, struct lease6 *row)
         row->client.hw_address = old->client.hw_address;
         row->client.hw_source = old->client.hw_source;
     }
-    if (row->hostname.n == 0) {
-        row->hostname = either(old->client_hostname, old->hostname);
-    } else if (bytes_equal(row->hostname, old->hostname)) {
-        row->client_hostname = either(row->client_hostname, old->client_hostname);
-    }
+    name_carry_over(old->hostname, old->client_hostname, &row->hostname, &row->client_hostname);
     row->vendor_class = either(row->vendor_class, old->vendor_class);
     row->user_class = either(row->user_class, old->user_class);
 }

@@ -1,6 +1,7 @@
 #include "storage/state/name_lease.h"
 
 #include "proto/dhcp/client_id.h"
+#include "proto/option/latin.h"
 #include "storage/settings/network6.h"
 #include "storage/state/displaced.h"
 #include "storage/store6.h"
@@ -39,7 +40,7 @@ bool name_lease_find(const struct store *s, struct ip address, struct name_lease
     } else {
         return false;
     }
-    l->hostname = own.n > 0 ? own : l->hostname;
+    l->hostname = own.n > 0 && !latin_is_original(own) ? own : l->hostname;
     return true;
 }
 

@@ -32,6 +32,7 @@ TEXTS = {
     "nul": b"before\0after\0",
     "utf8": b"\xff\xfe\xc3(\xe2\x82\xed\xa0\x80\xf8\x88\x80\x80\x80",
     "bidi": "\u202egnp.exe\u2066\u200f\u061c\u2028\ufeff".encode(),
+    "foreign": "=Склад\u202e\x1b[2J\x9b\n<b>$(touch owned)\"',".encode() + b"\x91\xff",
     "format": b"%s%n%08x%1$*2$d{0}${IFS}",
     "path": b"../../../etc/passwd\\..\\x\0.yaml",
     "csv": b"=1+1,\"x\"\"\",@y\r\n-1;\t",

@@ -14,6 +14,7 @@ enum name_wish client_name_wish(
     struct bytes name = client->has_fqdn && client->fqdn.n_raw > 0
                             ? bytes_of(client->fqdn.raw, client->fqdn.n_raw)
                             : text_of_octets(client->host_name);
+    uint8_t spelled[LATIN_NAME_MAX];
 
     *ret_label = bytes_of(NULL, 0);
     if (client->has_fqdn && client->fqdn.wants_no_records) {
@@ -22,7 +23,7 @@ enum name_wish client_name_wish(
     if (name.n == 0) {
         return NAME_WISH_UNSET;
     }
-    *ret_label = name_label(name, client->zone, buffer);
+    *ret_label = name_label(latin_spell(name, spelled), client->zone, buffer);
     return NAME_WISH_NAME;
 }
 

@@ -2,6 +2,7 @@
 #define EXCHANGE_NAMES_H
 
 #include "proto/dhcp/fqdn.h"
+#include "proto/option/latin.h"
 #include "storage/store_names.h"
 
 /* The client's DNS name in both families: what it asks for with Host Name (option 12) or Client

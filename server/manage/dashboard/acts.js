@@ -133,7 +133,7 @@ const unfix = async (m) => doneWith(naming`${nameOf(m)} may get another address 
 function giveHostName(m, cards) {
   propose({ title: naming`Give ${nameOf(m)} a host name`, verb: "Give the name",
     says: ["Its leases have this name from their next renewal on. Two clients with one host name are shown as one."],
-    fields: [field("Host name", { name: "hostname", required: true, value: m.reservations[0]?.hostname ?? m.names[0] ?? "" })],
+    fields: [field("Host name", { name: "hostname", required: true, value: m.reservations[0]?.hostname ?? m.leases[0]?.hostname ?? "" })],
     act: mindingFile(async (words) => doneWith(naming`Its host name is ${words.hostname} now.`, ...await changeEach([...reservationsOf(m), ...cards],
       (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))))) });
 }

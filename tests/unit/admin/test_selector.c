@@ -55,7 +55,7 @@ TEST(no_other_machine_is)
 TEST(what_could_be_no_name_is_refused_and_nothing_of_it_gets_into_sql)
 {
     static const char *const texts[] = {
-        "", " ", "'", "x' OR '1'='1", "a z", "*", "\xd0\x9f", "::"
+        "", " ", "'", "x' OR '1'='1", "a z", "*", "\xce\xa0", "::"
     };
     struct selector w;
 

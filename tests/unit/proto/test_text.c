@@ -1,6 +1,8 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/utf8.h"
+#include "proto/option/latin.h"
 #include "proto/option/text.h"
 #include "support/random.h"
 #include "support/test.h"
@@ -33,7 +35,7 @@ TEST(rule_63_a_host_name_keeps_letters_digits_hyphen_dot_and_underscore_only)
           "d\xc5\xba",            "Lodz"               },
         { "Bra\xc8\x99ov",                 "Brasov"             },
         { "\xc5\xbd\xc5\xbf\xc3\x97",      "Zs"                 },
-        { "\xd0\x9f\xd0\x9a-7",            "7"                  },
+        { "\xd0\x9f\xd0\x9a-7",            "PK-7"               },
         { "\xe2\x82\xac.\xf0\x9f\x98\x80", ""                   },
         { "..a..b..",                      "a.b"                },
         { "-rf.-x",                        "rf.x"               },
@@ -44,6 +46,62 @@ TEST(rule_63_a_host_name_keeps_letters_digits_hyphen_dot_and_underscore_only)
 
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         assert_string_equal(cleaned(rows[i].raw, strlen(rows[i].raw)), rows[i].expected);
+    }
+}
+
+TEST(a_name_beyond_ascii_has_a_spelling_and_an_original)
+{
+    static const struct {
+        const char *raw, *spelled, *original;
+    } rows[] = {
+        { "Склад-ПК",                       "Sklad-PK",       "Склад-ПК"          },
+        { "Щёкино Їжак",                    "ShchekinoIzhak", "Щёкино Їжак"       },
+        { "Büro MacBook.",                  "BuroMacBook",    "Büro MacBook"      },
+        /* what a Russian Windows sends: code page 866 */
+        { "\x91\xaa\xab\xa0\xa4-\x8f\x8a",  "Sklad-PK",       "Склад-ПК"          },
+        { "User-\x8f\x8a",                  "User-PK",        "User-ПК"           },
+        { "\x8a\xa0\xe1\xe1\xa0PC",         "KassaPC",        "КассаPC"           },
+        /* ISO 8859-1 and code page 850, with bytes that are letters in 866 too */
+        { "Recep\xe7\xe3o",                 "Recepcao",       "Recepção"          },
+        { "M\x81ller",                      "Mller",          "M%81ller"          },
+        /* no spelling: never only the digits, or the domain */
+        { "会计2",                          "",               "会计2"             },
+        { "会计.corp.example",              "",               "会计.corp.example" },
+        { "\xbb\xe1\xbc\xc6-2",             "",               "%BB%E1%BC%C6-2"    },
+        { "会计-PC",                        "PC",             "会计-PC"           },
+        /* nothing that is acted on */
+        { "=é$(id);<b>\"'`\\%s\r\n",        "eidbs",          "éidbs"             },
+        { "- é\x1b[2J\xc2\x9b\xe2\x80\xae", "e2J",            "é2J"               },
+        /* no original */
+        { "John's PC",                      "JohnsPC",        ""                  },
+        { "7\xff\xff",                      "7",              ""                  },
+        { "a\xe2\x80\x8b",                  "a",              ""                  },
+    };
+
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+        uint8_t buffer[LATIN_NAME_MAX + 1] = { 0 };
+
+        buffer[latin_original(bytes_of_text(rows[i].raw), buffer).n] = '\0';
+        assert_string_equal(cleaned(rows[i].raw, strlen(rows[i].raw)), rows[i].spelled);
+        assert_string_equal((const char *)buffer, rows[i].original);
+    }
+}
+
+TEST(an_original_is_always_utf8_and_never_taken_for_a_host_name)
+{
+    uint8_t raw[300], buffer[LATIN_NAME_MAX];
+    char out[TEXT_HOST_NAME_MAX];
+    uint32_t seed = 7;
+
+    for (size_t round = 0; round < 3000; round++) {
+        const struct bytes name = bytes_of(raw, 1 + round % sizeof raw);
+
+        for (size_t i = 0; i < name.n; i++) { /* in turn any byte, and a letter of code page 866 */
+            raw[i] =
+                (uint8_t)(round % 2 == 0 ? random_next(&seed) : 0x80 + random_next(&seed) % 48);
+        }
+        assert_true(utf8_is_valid(latin_original(name, buffer)));
+        assert_false(latin_is_original(bytes_of_text(text_host_name(name, out))));
     }
 }
 
@@ -174,6 +232,8 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(rule_63_a_host_name_keeps_letters_digits_hyphen_dot_and_underscore_only),
+        cmocka_unit_test(a_name_beyond_ascii_has_a_spelling_and_an_original),
+        cmocka_unit_test(an_original_is_always_utf8_and_never_taken_for_a_host_name),
         cmocka_unit_test(rule_63_a_host_name_ends_at_a_nul_and_is_limited),
         cmocka_unit_test(what_is_cleaned_is_a_domain_name),
         cmocka_unit_test(a_domain_name_has_sound_labels),

@@ -22,7 +22,8 @@ static void add_given_name(
         r = decide_reservation(map, subnet, &e->request);
     }
     if (r != NULL && r->hostname.n > 0 && !bytes_equal(r->hostname, bind->hostname)) {
-        bind->client_hostname = bind->hostname;
+        bind->client_hostname =
+            bind->client_hostname.n > 0 ? bind->client_hostname : bind->hostname;
         bind->hostname = r->hostname;
     }
 }
@@ -62,6 +63,7 @@ static struct bind_command bind_of(
 /* What a Bind points into. */
 struct bind_texts {
     char hostname[TEXT_HOST_NAME_MAX];
+    uint8_t original[LATIN_NAME_MAX];
     uint8_t label[NAME_LABEL_MAX];
 };
 
@@ -83,6 +85,9 @@ static void make_bind(
     if (c->bind.agent_info.n == 0 && e->lent.agent_info.n > 0) {
         c->bind.relay = e->lent.relay;
         c->bind.agent_info = e->lent.agent_info;
+    }
+    if (store_has(x->store, FEATURE_ORIGINAL_NAMES)) {
+        c->bind.client_hostname = request_original_name(&e->request, texts->original);
     }
     add_given_name(x, e, &c->bind);
     exchange4_name_to_bind(x, e, texts->label, &c->bind);

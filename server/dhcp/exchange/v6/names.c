@@ -28,8 +28,13 @@ void exchange6_name_to_bind(
     if (buffer->client.has_fqdn) {
         bind->hostname = bytes_of_text(buffer->client.fqdn.name);
     }
+    if (buffer->client.has_fqdn && store_has(x->store, FEATURE_ORIGINAL_NAMES)) {
+        bind->client_hostname = latin_original(
+            bytes_of(buffer->client.fqdn.raw, buffer->client.fqdn.n_raw), buffer->original);
+    }
     if (r != NULL && r->hostname.n > 0 && !bytes_equal(r->hostname, bind->hostname)) {
-        bind->client_hostname = bind->hostname;
+        bind->client_hostname =
+            bind->client_hostname.n > 0 ? bind->client_hostname : bind->hostname;
         bind->hostname = r->hostname;
     }
     if (buffer->client.zone.n > 0) {

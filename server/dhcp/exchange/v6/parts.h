@@ -275,6 +275,7 @@ void exchange6_reply(struct exchanges *x, struct exchange6 *e);
 
 struct client_name6 {
     struct client_name client;
+    uint8_t original[LATIN_NAME_MAX];
     uint8_t label[NAME_LABEL_MAX];
 };
 

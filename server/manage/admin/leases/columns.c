@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/printable.h"
+#include "base/utf8.h"
 #include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
 #include "storage/settings/kea_id.h"
@@ -168,6 +169,15 @@ static struct lease_cell octets(enum lease_cell_kind kind, struct bytes b)
     return (struct lease_cell){ .kind = b.n == 0 ? LEASE_CELL_NONE : kind, .bytes = b };
 }
 
+/* For the name that a client has sent, which was made safe when it was stored (latin.h). */
+static struct lease_cell own_name(struct bytes name)
+{
+    struct lease_cell cell = octets(LEASE_CELL_TEXT, name);
+
+    cell.is_utf8 = utf8_is_valid(name);
+    return cell;
+}
+
 static struct lease_cell word(const char *text)
 {
     return octets(LEASE_CELL_TEXT, bytes_of_text(text));
@@ -226,9 +236,9 @@ struct lease_cell lease_cell_of(
     return nothing;
 }
 
-static size_t write_text(struct bytes b, char *out)
+static size_t write_text(struct bytes b, bool is_utf8, char *out)
 {
-    if (is_printable(b)) {
+    if (is_utf8 || is_printable(b)) {
         if (b.n > 0) { /* empty bytes may have no pointer */
             memcpy(out, b.at, b.n);
         }
@@ -258,7 +268,7 @@ size_t lease_cell_text(const struct lease_cell *cell, char *out)
         return n + (size_t)snprintf(out + n, LEASE_CELL_TEXT_MAX - n, "/%u", cell->length);
     }
     case LEASE_CELL_TEXT:
-        return write_text(cell->bytes, out);
+        return write_text(cell->bytes, cell->is_utf8, out);
     case LEASE_CELL_HEX:
         return strlen(bytes_format_hex(cell->bytes, 0, out, LEASE_CELL_TEXT_MAX));
     case LEASE_CELL_COLONS:

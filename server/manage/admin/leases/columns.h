@@ -84,7 +84,7 @@ enum lease_cell_kind {
     LEASE_CELL_TIME,
     LEASE_CELL_ADDRESS,
     LEASE_CELL_SUBNET, /* `number` and `length` */
-    LEASE_CELL_TEXT,   /* from a client: shown as hex unless printable ASCII */
+    LEASE_CELL_TEXT,   /* from a client: shown as hex unless printable ASCII or `is_utf8` */
     LEASE_CELL_HEX,
     LEASE_CELL_COLONS, /* hex with colons between */
     LEASE_CELL_V6,     /* `bytes` of an IPv6 address, and `length` */
@@ -93,6 +93,7 @@ enum lease_cell_kind {
 struct lease_cell {
     enum lease_cell_kind kind;
     uint8_t length;
+    bool is_utf8;
     int64_t number;
     struct bytes bytes; /* borrowed */
 };

@@ -75,6 +75,13 @@ bool search_term_is_in(const struct search_term *p, struct bytes text)
                        : search_words_are_in(&p->words, text);
 }
 
+bool search_term_is_in_name(const struct search_term *p, struct bytes name)
+{
+    return search_term_is_in(p, name) ||
+           (p->spelled[0] != '\0' &&
+            has((const char *)name.at, name.n, p->spelled, strlen(p->spelled)));
+}
+
 bool search_term_is(const struct search_term *p, struct bytes octets)
 {
     return octets.n == p->whole.n && octets.n > 0 &&
@@ -233,7 +240,7 @@ static bool is_client(const struct search_term *p, struct bytes key)
 bool search_term_matches_lease(
     const struct search_term *p, const struct lease *l, const struct subnet_label *subnet)
 {
-    return search_term_is_in(p, l->hostname) || search_term_is_in(p, l->client_hostname) ||
+    return search_term_is_in_name(p, l->hostname) || search_term_is_in(p, l->client_hostname) ||
            (subnet != NULL && search_term_is_in(p, bytes_of(subnet->network, subnet->n_network))) ||
            search_term_is_in_address(p, l->address) || search_term_is_in_mac(p, l->hw_address) ||
            is_client(p, l->client_key) || is_in_port(p, l->agent_info);
@@ -245,7 +252,7 @@ bool search_term_matches_lease6(
     const struct lease_v6 *v6,
     const struct subnet_label *subnet)
 {
-    return search_term_is_in(p, l->hostname) || search_term_is_in(p, l->client_hostname) ||
+    return search_term_is_in_name(p, l->hostname) || search_term_is_in(p, l->client_hostname) ||
            search_term_is_in(p, lease_network(v6, subnet)) || search_term_is_in_v6(p, v6->prefix) ||
            search_term_is_in_mac(p, l->hw_address) || search_term_is_in_duid(p, l->client_key) ||
            is_in_port(p, l->agent_info);
@@ -393,11 +400,24 @@ static void write_text(const char *typed, struct search_term *p)
     }
 }
 
+static void write_spelled(struct search_term *p)
+{
+    uint8_t buffer[LATIN_NAME_MAX];
+    const struct bytes spelled =
+        p->is_ascii ? bytes_of(NULL, 0) : latin_spell(bytes_of_text(p->text), buffer);
+
+    for (size_t i = 0; i < spelled.n; i++) {
+        p->spelled[i] = ascii_lower((char)spelled.at[i]);
+    }
+    p->spelled[spelled.n] = '\0';
+}
+
 void search_term_init(const char *typed, struct search_term *ret)
 {
     const char *text = ret->text;
 
     write_text(typed, ret);
+    write_spelled(ret);
     search_words_init(typed, &ret->words);
     (void)identifier_parse_any(typed, &ret->whole);
     ret->may_be_address = strspn(text, "0123456789.") == ret->n && !has_long_group(text);

@@ -1,6 +1,7 @@
 #ifndef SERVER_ADMIN_LEASES_SEARCH_TERM_H
 #define SERVER_ADMIN_LEASES_SEARCH_TERM_H
 
+#include "proto/option/latin.h"
 #include "server/manage/admin/leases/lease_filter.h"
 #include "server/manage/admin/leases/lease_names.h"
 #include "server/manage/admin/leases/search_words.h"
@@ -10,6 +11,7 @@
 struct search_term {
     char text[LEASE_FILTER_SEARCH_MAX];         /* in lower case */
     char hardware[2 * LEASE_FILTER_SEARCH_MAX]; /* normalized as part of a MAC address */
+    char spelled[LATIN_NAME_MAX + 1]; /* a term beyond ASCII as a host name has it, or "" */
     size_t n, n_hardware;
     struct search_words words;
     bool is_ascii, may_be_address, may_be_hardware, has_colons;
@@ -38,6 +40,9 @@ void search_term_deinit(struct search_term *p);
 bool search_term_is_in(const struct search_term *p, struct bytes text);
 bool search_term_is_in_address(const struct search_term *p, struct ip4 address);
 bool search_term_is_in_mac(const struct search_term *p, struct bytes mac);
+
+/* Like search_term_is_in(), for a host name, which may have the term in ASCII letters. */
+bool search_term_is_in_name(const struct search_term *p, struct bytes name);
 
 /* Returns true if the term is exactly @octets, in any notation. */
 bool search_term_is(const struct search_term *p, struct bytes octets);

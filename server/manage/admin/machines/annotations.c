@@ -156,8 +156,9 @@ static bool matches_term(
     const struct search_term *p, const struct annotation *annotation, const char *const *parts)
 {
     return p->n > 0 &&
-           (search_term_is_in(p, annotation->name) || search_term_is_in(p, annotation->network) ||
-            search_term_is_in(p, annotation->port) || search_term_is_in_mac(p, annotation->mac) ||
+           (search_term_is_in_name(p, annotation->name) ||
+            search_term_is_in(p, annotation->network) || search_term_is_in(p, annotation->port) ||
+            search_term_is_in_mac(p, annotation->mac) ||
             search_words_are_in(&p->words, bytes_of_text(parts[IS_COMMENT])) ||
             search_term_is_in(p, bytes_of_text(parts[IS_CLIENT])) ||
             search_term_is_in_duid(p, annotation->duid) || search_term_is(p, annotation->client) ||

@@ -7,6 +7,7 @@
 #include "base/own.h"
 #include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/client_id.h"
+#include "proto/option/latin.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/manage/admin/leases/selector.h"
 #include "server/manage/admin/networks/address_map.h"
@@ -80,7 +81,7 @@ void scan_lease_summary(
     enum machine_order order = s->query->order;
     const struct lease_v6 *v6 = m->lease == 0 ? lease_cache_v6(s->cache, m->lease6 - 1) : NULL;
 
-    ret->name = l->hostname;
+    ret->name = latin_is_original(l->client_hostname) ? l->client_hostname : l->hostname;
     ret->mac = l->hw_address;
     ret->client = l->client_key;
     ret->address = (m->is & MACHINE_LEASED) != 0 ? l->address : IP4_ANY;
@@ -406,7 +407,7 @@ static bool matches_term(const struct search_term *p, const struct refused *r)
     char key[2 * CLIENT_KEY_MAX + 1];
 
     return p->n > 0 &&
-           (search_term_is_in(p, r->hostname) || search_term_is_in(p, r->network) ||
+           (search_term_is_in_name(p, r->hostname) || search_term_is_in(p, r->network) ||
             search_term_is_in(p, r->circuit_id) || search_term_is_in_mac(p, scan_mac_of(r)) ||
             search_term_is(p, r->client_key) || search_term_is(p, r->circuit_id) ||
             search_term_is_in(

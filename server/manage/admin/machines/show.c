@@ -83,8 +83,8 @@ json_t *scan_show(struct scan *s, uint32_t group)
         json_t *value;
     } members[] = {
         { "id", id_json(s, m, f) },
-        { "name", m->extra->label.n > 0 ? text_json(f.name) : cell_json(LEASE_CELL_TEXT, f.name) },
-        { "title", called.n > 0 ? text_json(called) : cell_json(LEASE_CELL_TEXT, f.name) },
+        { "name", text_json(f.name) },
+        { "title", text_json(called.n > 0 ? called : f.name) },
         { "label", text_json(m->extra->label) },
         { "hw_address", cell_json(LEASE_CELL_COLONS, f.mac) },
         { "client_id", cell_json(LEASE_CELL_HEX, f.client) },
@@ -272,7 +272,7 @@ static void show_lease(const struct scan *s, const struct machine *m, uint32_t s
     struct bytes own = l.client_hostname.n > 0 ? l.client_hostname : l.hostname;
 
     add_mac(s, m->extra->shown, row, l.hw_address);
-    add_once(m->extra->shown, "names", cell_json(LEASE_CELL_TEXT, own));
+    add_once(m->extra->shown, "names", text_json(own));
     (void)json_array_insert_new(leases, counts ? 0 : json_array_size(leases), row);
     (void)json_array_remove(leases, SHOWN_MAX);
 }

@@ -48,7 +48,8 @@ json_t *row_name(const json_t *row)
     const char *given = member_text(row, "hostname");
     const char *own = member_text(row, "client_hostname");
 
-    return own[0] == '\0' ? json_string(given) : json_sprintf("%s (%s)", given, own);
+    return own[0] == '\0' || given[0] == '\0' ? json_sprintf("%s%s", given, own)
+                                              : json_sprintf("%s (%s)", given, own);
 }
 
 static json_t *fields_of(const json_t *row)
