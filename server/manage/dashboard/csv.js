@@ -2,6 +2,7 @@
 
 import { h } from "./dom.js";
 import { ask } from "./ask.js";
+import { forSpreadsheet } from "./spreadsheet.js";
 import { state } from "./state.js";
 import { tell } from "./tell.js";
 import { count } from "./words.js";
@@ -16,7 +17,7 @@ const LAST = { machines: " hostname comment leased_address", leases: "" };
 // Puts an apostrophe before a text that a spreadsheet would take for a formula.
 function cellOf(value) {
   const text = String(value ?? "").replace(/^[=+\-@\t\r]/, "'$&");
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 /** @type {(name: string, lines: string[]) => {told: string}} */
@@ -39,5 +40,5 @@ export const save = async (list, query) => {
     page = answer.next && { ...page, after: answer.next };
     tell(`Saving ${count(n)} of ${count(answer.total ?? n)}.`);
   }
-  return download(`${list}.csv`, lines);
+  return download(`${list}.csv`, forSpreadsheet(lines));
 };
