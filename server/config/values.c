@@ -243,14 +243,16 @@ bool values_is_hook_url(const char *text)
     return url_split(text, &u) && url_has_scheme(&u, "http") && url_is_confidential(&u);
 }
 
-/* Reads "+02:00" or "Z", or nothing, which is UTC too. */
+enum { DAY_MS = 24 * 3600 * 1000 };
+
+/* Reads "+02:00", "Z" or " UTC", or nothing, which is UTC too. */
 static bool parse_zone(const char *text, int64_t *ret_ms)
 {
     struct tm tm = { 0 };
     const char *rest = NULL;
 
     *ret_ms = 0;
-    if (text[0] == '\0' || strcmp(text, "Z") == 0) {
+    if (text[0] == '\0' || strcmp(text, "Z") == 0 || strcmp(text, " UTC") == 0) {
         return true;
     }
     if ((text[0] != '+' && text[0] != '-') || text[1] < '0' || text[1] > '9') {
@@ -264,11 +266,19 @@ static bool parse_zone(const char *text, int64_t *ret_ms)
     return true;
 }
 
-bool values_parse_time(const char *text, struct instant *ret_time)
+bool values_parse_period(const char *text, struct instant *ret_start, int64_t *ret_span_ms)
 {
-    static const char *const forms[] = {
-        "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"
+    static const struct {
+        const char *form;
+        int64_t span_ms;
+    } forms[] = {
+        { "%Y-%m-%dT%H:%M:%S", 1000   },
+        { "%Y-%m-%d %H:%M:%S", 1000   },
+        { "%Y-%m-%dT%H:%M",    60000  },
+        { "%Y-%m-%d %H:%M",    60000  },
+        { "%Y-%m-%d",          DAY_MS },
     };
+
     struct tm tm = { 0 };
     const char *rest = NULL;
     uint64_t ms = 0;
@@ -276,19 +286,28 @@ bool values_parse_time(const char *text, struct instant *ret_time)
 
     for (unsigned i = 0; i < ARRAY_LENGTH(forms) && rest == NULL; i++) {
         tm = (struct tm){ .tm_isdst = 0 };
-        rest = strptime(text, forms[i], &tm);
+        rest = strptime(text, forms[i].form, &tm);
+        *ret_span_ms = forms[i].span_ms;
     }
-    if (rest != NULL && *rest == '.') {
+    if (rest != NULL && *rest == '.' && *ret_span_ms != DAY_MS) {
         char digits[4] = "";
 
         memcpy(digits, rest + 1, strspn(rest + 1, "0123456789") == 3 ? 3 : 0);
         rest = values_parse_number(digits, 999, &ms) ? rest + 4 : NULL;
+        *ret_span_ms = 1;
     }
     if (rest == NULL || !parse_zone(rest, &zone) || tm.tm_year < 70) {
         return false;
     }
-    ret_time->ms = (int64_t)timegm(&tm) * 1000 + (int64_t)ms - zone;
+    ret_start->ms = (int64_t)timegm(&tm) * 1000 + (int64_t)ms - zone;
     return true;
+}
+
+bool values_parse_time(const char *text, struct instant *ret_time)
+{
+    int64_t span_ms = 0;
+
+    return values_parse_period(text, ret_time, &span_ms) && span_ms != DAY_MS;
 }
 
 static bool is_control(char c)

@@ -58,6 +58,10 @@ bool values_parse_number(const char *text, uint64_t max, uint64_t *ret_number);
 /* Reads "2026-01-02T03:04:05.678Z" or "2026-01-02 03:04", in UTC unless it ends in "+02:00". */
 bool values_parse_time(const char *text, struct instant *ret_time);
 
+/* Also reads a day, "2026-01-02". *@ret_span_ms is the length of what @text names: a day, a minute,
+ * a second or a millisecond. */
+bool values_parse_period(const char *text, struct instant *ret_start, int64_t *ret_span_ms);
+
 /* Parses an option type: our name for it, or an alias from other servers, like ipv4-address or
  * uint8. */
 bool values_parse_option_type(const char *name, enum option_type *ret_type);

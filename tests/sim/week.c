@@ -504,7 +504,9 @@ static char *by_sql(const char *address, bool is_ipv6, int64_t at)
 static char *by_who(const char *address, bool is_ipv6, int64_t at)
 {
     const enum lease_family family = is_ipv6 ? LEASE_IPV6 : LEASE_IPV4;
-    struct history_wanted wanted = { .has_selector = true, .is_past = true, .at = { at } };
+    struct history_wanted wanted = {
+        .has_selector = true, .is_past = true, .at = { at }, .last = { at }
+    };
 
     require(selector_parse(address, &wanted.selector) && history_may_have(&wanted, family));
     return history_sql(&wanted, family);

@@ -444,12 +444,13 @@ const struct ctl_command ctl_commands[] = {
         .name = "who",
         .arguments = "[ADDRESS|MAC|NAME]",
         .text = "show the lease history of an address or a client, or why a client has no address",
-        .more = "Says from when to when, and how the lease ended. For a MAC address, in any "
+        .more = "Says from when to when, how the lease ended, the network, and the switch "
+                "and port. For a MAC address, in any "
                 "notation, or a host name: which addresses the client had, and, when it got "
                 "none in the last 24 hours, why, and what to do. If no client is called exactly "
                 "so, any part of a name, label, address, MAC address, vendor or port will do. "
                 "With --at, only who had the "
-                "address at that time; an offset like +02:00 may follow. Shows at most 100 "
+                "address in that second, minute or day; an offset like +02:00 may follow. Shows at most 100 "
                 "rows, or --limit, the newest first.\n\n"
                 "An IPv6 address, a prefix or a DUID will do, too. An address finds the prefix "
                 "around it. Of a client with IPv6, the table ends with all that it has now.",

@@ -347,7 +347,7 @@ static void answer_history(
                           ? find_refused(request, answer, w)
                           : NULL;
     json_t *waits = refused == NULL ? NULL : find_waits(request, answer, w);
-    json_t *gaps = waits == NULL ? NULL : history_gaps(request, answer, w->is_past ? &w->at : NULL);
+    json_t *gaps = waits == NULL ? NULL : history_gaps(request, answer, w);
 
     if (gaps == NULL) {
         json_decref(refused);
@@ -406,20 +406,23 @@ void api_list_history(const struct http_request *request, struct http_answer *an
     const char *limit_text = http_argument(request, "limit");
     struct history_wanted wanted = { .is_past = at_text != NULL };
     uint64_t limit = HISTORY_ROWS;
+    int64_t span_ms = 1;
 
     if (!read_selector(request, answer, &wanted)) {
         return;
     }
-    if ((at_text != NULL && !values_parse_time(at_text, &wanted.at)) ||
+    if ((at_text != NULL && !values_parse_period(at_text, &wanted.at, &span_ms)) ||
         (limit_text != NULL &&
          (!values_parse_number(limit_text, ROWS_MAX, &limit) || limit == 0))) {
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,
-            "expected at as a time like 2026-01-02T03:04:05Z, and limit from 1 to 10000",
+            "expected at as a time like 2026-01-02T03:04:05Z or as a day, and limit from 1 to "
+            "10000",
             NULL);
         return;
     }
+    wanted.last = instant_add_ms(wanted.at, span_ms - 1);
     if (!search(request, answer, &wanted)) {
         return;
     }

@@ -52,7 +52,7 @@ static void add_pending(const struct http_request *request, const struct instant
 }
 
 json_t *history_gaps(
-    const struct http_request *request, struct http_answer *answer, const struct instant *at)
+    const struct http_request *request, struct http_answer *answer, const struct history_wanted *w)
 {
     static const struct query_limits limits = { .rows = GAPS_MAX, .ms = ROWS_SQL_MS };
     struct rows rows = { .n = 0 };
@@ -64,8 +64,8 @@ json_t *history_gaps(
         "SELECT reason, node, started_at, ended_at FROM history_gaps "
         "WHERE coalesce(started_at_ms, 0) <= %lld AND ended_at_ms >= %lld "
         "ORDER BY ended_at_ms DESC",
-        at == NULL ? (long long)INT64_MAX : (long long)at->ms,
-        at == NULL ? 0 : (long long)at->ms);
+        w->is_past ? (long long)w->last.ms : (long long)INT64_MAX,
+        w->is_past ? (long long)w->at.ms : 0);
 
     const int r = rows_run(request->database, sql, &limits, ROWS_AS_OBJECTS, &rows);
     json_t *gaps = r == 0 ? json_loads(rows.list, 0, NULL) : NULL;
@@ -73,7 +73,7 @@ json_t *history_gaps(
     if (gaps == NULL) {
         handler_query_error(answer, r == 0 ? ERR_NOMEM : r, rows.error);
     } else {
-        add_pending(request, at, gaps);
+        add_pending(request, w->is_past ? &w->last : NULL, gaps);
     }
     rows_deinit(&rows);
     return gaps;

@@ -235,7 +235,7 @@ char *history_sql(const struct history_wanted *w, enum lease_family family)
         (void)fprintf(
             sql,
             " AND started_at_ms <= %lld AND coalesce(ended_at_ms, expires_at_ms, 9e15) > %lld",
-            (long long)w->at.ms,
+            (long long)w->last.ms,
             (long long)w->at.ms);
     }
     (void)fprintf(

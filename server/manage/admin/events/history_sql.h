@@ -13,7 +13,7 @@ struct history_wanted {
     json_t *related;   /* set of MAC addresses and DUIDs that `selector` led to, or NULL */
     json_t *found;     /* result of machines_find() for `search`, or NULL */
     bool is_past;
-    struct instant at;
+    struct instant at, last; /* the first and the last millisecond that is asked for */
 };
 
 /* Returns false if no row of @family can match. */

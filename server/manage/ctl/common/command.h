@@ -81,7 +81,7 @@ enum ctl_exit {
     X(SINCE, "since", 0, "N", "only events after number N, or from a time")                               \
     X(TYPE, "type", 0, "KINDS", "only these kinds, like bound,expired")                                   \
     X(AUDIT, "audit", 0, NULL, "only changes by people and tokens")                                       \
-    X(AT, "at", 0, "TIME", "2026-01-02T03:04:05Z, or \"2026-01-02 03:04\" in UTC")                        \
+    X(AT, "at", 0, "TIME", "a time as tables print it, or a day; UTC without a zone")                        \
     X(WATCH, "watch", 0, NULL, "update every two seconds until interrupted")                              \
     X(VERBOSE, "verbose", 'v', NULL, "also show term, index, digest and every alert")                     \
     X(CHECK, "check", 0, NULL, "one line for monitoring; exit code 0 (ok), 1 (warning) or 2")             \

@@ -14,30 +14,51 @@
 
 /* `leasehold who`: the lease history of an address or client, and why a client got no address. */
 
-enum { WHO_QUERY_MAX = 2048, AT_MAX = 32 };
+enum { WHO_QUERY_MAX = 2048, AT_MAX = 80 };
 
-static const char *const headings[] = { "ADDRESS", "CLIENT", "HOSTNAME", "FROM",
-                                        "TO",      "ENDED",  "DNS NAME" };
+/* Returns the length of the day and the time of day at the start of @text, or 0. */
+static size_t read_clock(const char *text, struct tm *ret_tm)
+{
+    const char *day = strptime(text, "%Y-%m-%d", ret_tm);
+    const char *minute = day == NULL ? NULL : strptime(day + (*day == 'T'), " %H:%M", ret_tm);
 
-/* Converts --at from local time as tables print it, "2026-01-02 04:04:05 CET", to UTC. A time
- * without a zone is UTC, which is pointed out on a terminal. Returns @out, or @text unchanged. */
+    if (minute == NULL) {
+        ret_tm->tm_hour = ret_tm->tm_min = 0;
+        return day == NULL ? 0 : (size_t)(day - text);
+    }
+    return (size_t)(minute - text) + strspn(minute, ":.0123456789");
+}
+
+/* Converts --at as tables print it for the node, which does not know this terminal's zone: "now",
+ * or "2026-01-02 04:04:05 CET". A time without a zone is UTC, which is pointed out on a terminal.
+ * Returns @out, or @text unchanged. */
 static const char *read_at(const char *text, char out[AT_MAX])
 {
     struct tm tm = { .tm_isdst = -1 };
-    const char *rest = text == NULL ? NULL : strptime(text, "%Y-%m-%d %H:%M", &tm);
-    const char *zone = rest == NULL ? NULL : *rest == ':' ? strptime(rest, ":%S", &tm) : rest;
+    const size_t n = text == NULL ? 0 : read_clock(text, &tm);
 
-    tzset();
-    if (zone != NULL && zone[0] == '\0' && table_terminal_width(stdout) > 0) {
+    if (text != NULL && strcmp(text, "now") == 0) {
+        return instant_format((struct instant){ (int64_t)time(NULL) * 1000 + 999 }, out);
+    }
+    if (n > 0 && text[n] == '\0' && table_terminal_width(stdout) > 0) {
         (void)fprintf(stderr, "note: %s has no zone and is read as UTC\n", text);
     }
-    for (int i = 0; i < 2 && zone != NULL && zone[0] == ' '; i++) {
-        if (strcmp(zone + 1, tzname[i]) == 0) {
-            tm.tm_isdst = i;
+    for (int is_summer = 0; is_summer < 2 && n > 0 && text[n] == ' '; is_summer++) {
+        struct tm local = tm;
 
-            time_t seconds = mktime(&tm);
+        local.tm_isdst = is_summer;
+        if (mktime(&local) != -1 && strcmp(text + n + 1, local.tm_zone) == 0) {
+            const long minutes = labs(local.tm_gmtoff) / 60;
 
-            (void)strftime(out, AT_MAX, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &tm));
+            (void)snprintf(
+                out,
+                AT_MAX,
+                "%.*s%c%02ld:%02ld",
+                (int)n,
+                text,
+                local.tm_gmtoff < 0 ? '-' : '+',
+                minutes / 60,
+                minutes % 60);
             return out;
         }
     }
@@ -136,8 +157,20 @@ static void print_gaps(const struct ctl_line *line, const json_t *gaps, bool is_
     }
 }
 
+/* Returns the switch port of @row, after the name of the switch if the relay has sent both. */
+static json_t *port_of(const json_t *row)
+{
+    const char *port =
+        member_text(row, member_number(row, "family") == 6 ? "interface_id" : "circuit_id");
+    const char *remote = member_text(row, "remote_id");
+
+    return json_sprintf("%s%s%s", remote, remote[0] != '\0' && port[0] != '\0' ? " " : "", port);
+}
+
 static void print_rows(const json_t *rows, enum table_format format)
 {
+    static const char *const headings[] = { "ADDRESS", "CLIENT",  "HOSTNAME", "FROM",    "TO",
+                                            "ENDED",   "NETWORK", "PORT",     "DNS NAME" };
     struct table *t = table_new(headings, ARRAY_LENGTH(headings));
     size_t i = 0;
     json_t *row = NULL;
@@ -154,6 +187,8 @@ static void print_rows(const json_t *rows, enum table_format format)
             row_time(row, "started_at"),
             has_ended ? row_time(row, "ended_at") : json_string("now"),
             json_object_get(row, "reason"),
+            json_object_get(row, "network"),
+            port_of(row),
             json_object_get(row, "dns_name"),
         };
 
@@ -163,6 +198,7 @@ static void print_rows(const json_t *rows, enum table_format format)
         json_decref(values[0]);
         json_decref(values[3]);
         json_decref(values[4]);
+        json_decref(values[7]);
     }
     if (t != NULL && (i > 0 || format != TABLE_HUMAN)) {
         table_offer_last(t, format);
