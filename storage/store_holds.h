@@ -53,6 +53,9 @@ struct hold_pool_use {
     bool is_of_lasting_pair;
 };
 
+/* Returns whether a pool of @network in that family admits all clients, and has a free address. */
+bool store_has_free_for_all(const struct store *s, const struct network *network, bool is_ipv6);
+
 /* Returns until when leases may run at @at for which no node can vouch. */
 struct instant store_hold_quiet_at(const struct store *s, struct ip_prefix at);
 

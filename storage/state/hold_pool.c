@@ -90,6 +90,19 @@ struct hold_pool_use hold_pool_count(const struct store *s, const struct hold_po
     return use;
 }
 
+bool store_has_free_for_all(const struct store *s, const struct network *network, bool is_ipv6)
+{
+    struct hold_pool p;
+
+    for (unsigned i = 0; hold_pool_at(s, network, i, &p); i++) {
+        if ((p.map == NULL) == is_ipv6 && class_set_is_empty(p.classes) &&
+            hold_pool_count(s, &p).n_free > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct ip hold_pool_part(const struct hold_pool *p, uint64_t number)
 {
     const uint64_t size = p->map != NULL ? ip4_range_size(p->map->range) : p->size6;

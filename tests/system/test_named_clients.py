@@ -160,7 +160,7 @@ def serve_a_new_camera(owner, first, cable, lab):
     owner.looks_right("static-only")
     owner.click("Reserve an address")
     owner.click("Reserve")
-    owner.until(lambda: re.search(r"192\.168\.40\.\d+ is reserved for its next request", owner.text()))
+    owner.misses("cameras serves only static clients")
     assert not owner.named("Reserve an address")
 
 

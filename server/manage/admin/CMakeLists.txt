@@ -250,6 +250,7 @@ add_library(admin STATIC
   status/pool_rows.c
   status/prefixes.c
   status/receivers.c
+  status/cause.c
   status/refused.c
   status/relays.c
   status/rogues.c

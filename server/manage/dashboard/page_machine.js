@@ -27,8 +27,8 @@ function truth(m) {
   if (m.blocked) return verdict("", m.blocks.every((b) => b.network) ? "It gets no address where it is blocked." : "It gets no address.",
     m.blocks.map((b) => h("p", {}, blockedBy(b), b.origin !== "file" && [", ", ago(b.put_at)], b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
   if (!r || (r.reason === "RESERVED_NOT_FREE" && m.waits.length > 0)) return null;
-  if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.",
-    h("p", {}, "Unless you have unblocked it since, a class in ", link("the settings", to("settings", { part: "classes" })), " blocks it, and it still gets no address."));
+  if (r.cause_gone) return h("section", { class: "card" }, h("h2", {}, "It got no address when it last asked."),
+    h("p", {}, prose(sentence(r.next)), " ", code(r.reason)));
   const { title, words, cure } = reasonOf(r), step = cure || reserveAct(m);
   return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, step && h("p", { class: "row" }, step));
 }

@@ -15,10 +15,10 @@ import { naming } from "./verbatim.js";
  * @property {string[]} duties
  */
 
-/** @returns {string[]} the addresses of the nodes that answer clients */
+/** @returns {string[]} the addresses at which the servers answer relays */
 export const serverAddresses = () => state.status.members
   .filter((/** @type {any} */ m) => !m.witness && m.address)
-  .map((/** @type {any} */ m) => m.address.split(":")[0]);
+  .map((/** @type {any} */ m) => m.dhcp_address ?? `ADDRESS_OF_NODE_${m.node}`);
 
 /** @param {Router} router */
 function scriptOf({ file, name, servers, relays, duties }) {

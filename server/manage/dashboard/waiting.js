@@ -34,12 +34,9 @@ export function reasonOf(r) {
     words: !isStaticOnly(r) && [h("p", {}, REASONS[r.reason] === full && fullPoolsText(r.network) || prose(sentence(r.text)), " ", code(r.reason)), h("p", { class: "quiet" }, prose(sentence(r.next)))] };
 }
 
-// Offers a client of a network without pools the next free address. Its refusal stays listed until it asks again.
-export function reserveAct({ refused: r, reservations }) {
-  const reserved = reservations.find((one) => one.address && one.network === r.network);
-  if (!isStaticOnly(r)) return false;
-  if (reserved) return h("b", {}, `${reserved.address} is reserved for its next request.`);
-  return r.hw_address && mayChangeIn(r.network)
+// Offers a client of a network without pools the next free address.
+export function reserveAct({ refused: r }) {
+  return isStaticOnly(r) && r.hw_address && mayChangeIn(r.network)
     && button("Reserve an address", () => act(async () => reserve((await askMap(r.network)).next_free.outside ?? "", r.hw_address)), "main");
 }
 

@@ -629,19 +629,16 @@ TEST(only_recent_and_unintended_refusals_need_attention)
     assert_string_equal(judge()->headline, "1 thing needs you");
 }
 
-TEST(a_refusal_for_lack_of_quorum_needs_nothing_once_its_node_has_quorum)
+TEST(a_refusal_needs_nothing_once_its_cause_is_gone)
 {
     static struct status_refused refused = { .reason = "NO_SPARE",
                                              .at = "2027-01-15T07:59:00.000Z" };
-    struct status_member *peer = &status.members.at[status.members.at[0].self];
 
     status.cluster_time = "2027-01-15T08:00:00.000Z";
     status.refused.at = &refused;
     status.refused.n = 1;
-    refused.node = peer->node;
-    peer->majority = false;
     assert_int_equal(judge()->refused.n, 1);
-    peer->majority = true;
+    refused.cause_gone = true;
     assert_string_equal(judge()->headline, "All is well");
 }
 
@@ -918,7 +915,7 @@ int main(void)
         CASE(advice_uses_join_tokens_where_the_cluster_has_them),
         CASE(backups_are_announced_until_one_has_run),
         CASE(only_recent_and_unintended_refusals_need_attention),
-        CASE(a_refusal_for_lack_of_quorum_needs_nothing_once_its_node_has_quorum),
+        CASE(a_refusal_needs_nothing_once_its_cause_is_gone),
         CASE(a_node_goes_by_its_host_and_numbers_tell_equal_names_apart),
         CASE(main_and_backup_are_named_only_where_the_thresholds_agree),
         CASE(a_failover_that_works_is_calm_and_keeps_its_severity),

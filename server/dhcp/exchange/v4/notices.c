@@ -130,6 +130,15 @@ void exchange4_report_client(struct exchanges *x, const struct exchange4 *e)
 
 /* ---- Clients that get no address */
 
+static bool has_block(const struct exchanges *x, const struct exchange4 *e)
+{
+    const struct network_map *map = store_map(x->store);
+
+    return network_map_is_client_blocked(
+               map, e->request.client, hardware_address(&e->message.header.hardware)) ||
+           network_map_is_address_blocked(map, e->grant.address);
+}
+
 /* Records for the operator that the client got no address, if the operator can fix @reason. */
 static void note_refusal(struct exchanges *x, const struct exchange4 *e, enum reason reason)
 {
@@ -154,6 +163,7 @@ static void note_refusal(struct exchanges *x, const struct exchange4 *e, enum re
         .relay = e->request.relay,
         .server = e->request.server_id,
         .circuit_id = circuit_id,
+        .has_block = reason == REASON_BLOCKED && has_block(x, e),
     };
 
     findings_note(x->findings, &found, e->head.now);

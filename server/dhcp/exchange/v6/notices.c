@@ -203,6 +203,7 @@ static void note_refusal(struct exchanges *x, const struct exchange6 *e)
         .hardware = bytes_of(hardware, e->hardware.n > 0 ? 1u + e->hardware.n : 0),
         .reason = bytes_of_text(spec->name),
         .circuit_id = c->interface_id,
+        .has_block = network6_is_client_blocked(store_map(x->store), c->duid, c->hw_address),
         .is_ipv6 = true,
         .relay6 = !e->head.ingress.is_relayed   ? bytes_of(NULL, 0)
                   : ip6_is_any(c->link_address) ? ip6_bytes(&e->head.arrival.source6)

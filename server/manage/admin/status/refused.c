@@ -8,6 +8,7 @@
 #include "server/manage/admin/common/handler.h"
 #include "server/manage/admin/leases/columns.h"
 #include "server/manage/admin/leases/lent.h"
+#include "server/manage/admin/status/cause.h"
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
@@ -216,6 +217,7 @@ void refused_collect(
     const struct findings *findings = exchanges_findings(sources->exchanges);
     struct instant wall = wall_of(store_wall(sources->store), lent_now(sources));
     struct instant now = exchanges_now(sources->exchanges);
+    struct causes causes = { .sources = sources, .arena = arena };
     unsigned cursor = 0;
     struct found f;
 
@@ -232,10 +234,12 @@ void refused_collect(
             struct refused *r = &ret_list->at[ret_list->n++];
 
             *r = refused_of(&f, reason, sources->config->node, arena);
+            r->is_cause_gone = cause_is_gone(&causes, &f, reason);
             r->at = instant_add_ms(wall, -age_ms);
             r->first_at = instant_add_ms(wall, f.since.ms - now.ms);
         }
     }
+    causes_deinit(&causes);
     merge_all(ret_list);
 }
 
@@ -268,7 +272,7 @@ struct call *refused_fetch(
 
 bool refused_is_waiting(const struct refused *r, int64_t now_ms)
 {
-    return r->at.ms > now_ms - FINDINGS_EPISODE_MS &&
+    return r->at.ms > now_ms - FINDINGS_EPISODE_MS && !r->is_cause_gone &&
            r->reason != reason_spec(REASON_STRANGER_CHOSEN);
 }
 
@@ -293,7 +297,9 @@ struct status_refused refused_status(const struct refused *r, struct arena *aren
         .server = status_address(arena, r->server),
         .reason = r->reason->name,
         .text = r->reason->text,
-        .next = r->reason->next,
+        .next = r->is_cause_gone ? "that cause is gone, and the client has not asked since"
+                                 : r->reason->next,
+        .cause_gone = r->is_cause_gone,
         .count = r->count,
         .first_at = status_instant(arena, r->first_at),
         .at = status_instant(arena, r->at),

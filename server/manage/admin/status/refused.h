@@ -24,7 +24,8 @@ struct refused {
     struct ip4 address, relay, server; /* as in struct finding */
     bool is_ipv6; /* then client_key is a DUID, and `relay6` replaces those three */
     struct ip6 relay6;
-    uint32_t node; /* that reported the reason */
+    bool is_cause_gone; /* see cause.h */
+    uint32_t node;      /* that reported the reason */
     uint32_t count;
     struct instant first_at, at; /* wall clock */
 };
@@ -61,8 +62,8 @@ struct call *refused_fetch(
     struct http_answer *answer,
     const struct refused_list **ret_list);
 
-/* Returns true if the client was refused within the last hour, and has not accepted a rogue
- * server's OFFER. @now_ms is wall-clock time. */
+/* Returns true if the client was refused within the last hour for a cause that still holds, and has
+ * not accepted a rogue server's OFFER. @now_ms is wall-clock time. */
 bool refused_is_waiting(const struct refused *r, int64_t now_ms);
 
 /* Convert @r to the API's format: a status record with its strings in @arena, or a new JSON

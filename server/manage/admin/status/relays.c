@@ -314,3 +314,26 @@ void relays_alerts(struct alerts *a, const struct status *status)
         alerts_raise(a, is_unknown ? ALERT_IS_RELAY_UNKNOWN : ALERT_IS_RELAY_REFUSED);
     }
 }
+
+/* Prefers the address by which operators know the node, and then a link that is only for relays. */
+struct ip4 relays_destination(const struct admin_sources *sources, uint32_t node)
+{
+    struct ip4 best = IP4_ANY;
+    unsigned cursor = 0, best_rank = 0;
+    struct bytes network;
+
+    while (replica_next_link(sources->replica, node, &cursor, &network)) {
+        struct serving_view view = { .n = 0 };
+
+        replica_serving(sources->replica, network, &view);
+        for (const struct serving_node *n = view.nodes; n < view.nodes + view.n; n++) {
+            const unsigned rank = ip4_equal(n->server_id, n->address) ? 3 : n->relays_only ? 2 : 1;
+
+            if (n->node == node && !ip4_is_any(n->server_id) && rank > best_rank) {
+                best = n->server_id;
+                best_rank = rank;
+            }
+        }
+    }
+    return best;
+}

@@ -27,6 +27,10 @@ void relays_collect_lone(
 void relays_collect_refused(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 
+/* Returns the IPv4 address of @node to which relays should send, or IP4_ANY if none is known. A
+ * node answers only on its links, and its cluster address may be on none. Loop thread only. */
+struct ip4 relays_destination(const struct admin_sources *sources, uint32_t node);
+
 /* Returns how many nodes get the requests of the relay in @f, and answer them. */
 unsigned relays_count_reached(const struct status *status, const struct status_path_fault *f);
 

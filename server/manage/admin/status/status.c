@@ -171,6 +171,7 @@ static struct status_member member_of(
         .installation = advice_installation_name(p->profile.installation),
         .https = https_url(l, p),
         .links = links_of(l, p->node),
+        .dhcp_address = status_address(l->arena, relays_destination(l->sources, p->node)),
         .trouble = trouble[0] == '\0' ? NULL : status_print(l->arena, "%s", trouble),
         .refused = is_refusal,
         .serving = served->n_served > 0 && served->missing.n == 0,

@@ -65,16 +65,6 @@ static void complete_effects(struct status *status, bool are_served)
     }
 }
 
-/* Returns whether @r was due to an outage of its node that is over. The client asks again. */
-static bool is_of_past_outage(const struct status *status, const struct status_refused *r)
-{
-    const struct status_member *m = status_member_of(status, r->node);
-
-    return (is_same(r->reason, "NO_MAJORITY") || is_same(r->reason, "NO_SPARE") ||
-            is_same(r->reason, "LOAN_UNSAVED") || is_same(r->reason, "NO_RESULT")) &&
-           status->majority && (m == NULL || m->self || !m->fresh || m->majority);
-}
-
 /* Returns whether @r is recent, not intended, and explained by no alert. */
 static bool needs_attention(const struct status *status, const struct status_refused *r)
 {
@@ -88,7 +78,7 @@ static bool needs_attention(const struct status *status, const struct status_ref
         }
     }
     return !is_same(r->reason, "BLOCKED") && !is_same(r->reason, "STRANGER_CHOSEN") &&
-           !is_of_past_outage(status, r) && r->at != NULL && values_parse_time(r->at, &at) &&
+           !r->cause_gone && r->at != NULL && values_parse_time(r->at, &at) &&
            status->cluster_time != NULL && values_parse_time(status->cluster_time, &now) &&
            now.ms - at.ms < REFUSED_MS;
 }

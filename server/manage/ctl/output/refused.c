@@ -15,13 +15,15 @@ static json_t *client_of(const json_t *row)
         row, member_text(row, "hw_address")[0] == '\0' ? "client_id" : "hw_address");
 }
 
-/* Returns true if row @i is the first one with its reason. */
+/* Returns true if row @i is the first one with its reason and advice. */
 static bool is_first(const json_t *list, size_t i)
 {
     const char *reason = member_text(json_array_get(list, i), "reason");
+    const char *next = member_text(json_array_get(list, i), "next");
 
     for (size_t k = 0; k < i; k++) {
-        if (strcmp(member_text(json_array_get(list, k), "reason"), reason) == 0) {
+        if (strcmp(member_text(json_array_get(list, k), "reason"), reason) == 0 &&
+            strcmp(member_text(json_array_get(list, k), "next"), next) == 0) {
             return false;
         }
     }
