@@ -142,6 +142,7 @@ system_test(two_nodes TIMEOUT 400)
 system_test(unblock)
 system_test(select)
 system_test(help_desk)
+system_test(client_block)
 system_test(unused_addresses)
 # Two browsers at a time, in two queues of equal length: each can take a core. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in

@@ -326,6 +326,8 @@ def test_a_phone_is_blocked_and_unblocked(lab, browser, given, operating):
     browser.keys("/", "phon", Keys.ENTER)
     browser.sees(PHONE)
     browser.press("Block")
+    browser.sees("by any of these")
+    browser.keys(Keys.ENTER)
     browser.sees("phone is blocked.", "Blocked by token operate")
     assert browser.focus() == "Unblock"
     assert wait_for(lambda: phone.send(DISCOVER) or ids(ask(lab, "waiting")) == [PHONE])

@@ -136,6 +136,7 @@ def read_the_history(owner):
     owner.go(f"machine/{GATE}")
     owner.sees("Nothing is on record.")
     owner.click("Block")
+    owner.field("Why?").send_keys("\n")
     owner.sees("Камера: ворота is blocked.")
     owner.go("activity")
     owner.sees("user admin blocked Камера: ворота.", "user admin changed 12 reservations.")

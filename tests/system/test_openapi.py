@@ -138,6 +138,9 @@ REQUESTS = [
     ("POST", "/v1/leases/192.168.77.160:block", {"comment": "lost"}, {}, 200),
     ("POST", "/v1/leases/192.168.77.161:block", None, {}, 404),
     ("POST", "/v1/leases/x:block", None, {}, 400),
+    *(("POST", f"/v1/machines/{machine}:{act}", body, {}, status)
+      for act, body in (("unblock", None), ("block", None), ("label", {"label": "Desk"}))
+      for machine, status in (("192.168.77.160", 200), ("192.168.77.161", 404), ("x", 400))),
     ("POST", "/v1/leases/192.168.77.160:label", {"label": "Copy room"}, {}, 200),
     ("POST", "/v1/leases/192.168.77.161:label", {"label": "Copy room"}, {}, 404),
     ("POST", "/v1/leases/192.168.77.160:label", None, {}, 400),

@@ -163,8 +163,10 @@ add_library(admin STATIC
   leases/where.c
   machines/annotations.c
   machines/brief.c
+  machines/changes.c
   machines/choose.c
   machines/find.c
+  machines/identifiers.c
   machines/routes.c
   machines/scan.c
   machines/select.c
@@ -197,6 +199,7 @@ add_library(admin STATIC
   notifier/rules.c
   notifier/saved.c
   notifier/told.c
+  reservations/block_list.c
   reservations/block_select.c
   reservations/block_set.c
   reservations/blocks.c

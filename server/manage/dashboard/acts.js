@@ -2,6 +2,7 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, mayChange, mayChangeIn } from "./ask.js";
+import { blockButton, putBlock, unblock, unblockAct } from "./block.js";
 import { mayEdit, mindingFile, onlyAdmin, sendEdit } from "./in_settings.js";
 import { completed, fieldsOf, wordsOf } from "./reservation_form.js";
 import { keep, where } from "./state.js";
@@ -22,47 +23,14 @@ export const lamp = (m) => h("i", { class: `lamp ${m.waiting && !m.blocked ? "si
 const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
 const end = (address, how, body = {}) => send("POST", `leases/${address.replace("/", "_")}:${how}`, body);
 
-function marksOf(m) {
-  const cards = [...new Set([m.hw_address, ...Object.keys(m.cards)])].filter(Boolean);
-  return cards.length ? cards.map((value) => ({ kind: "hw-address", value })) : m.client_id ? [{ kind: "client-id", value: m.client_id }] : [];
-}
-const pathOf = (list, { kind, value }) => `${list}/${kind}/${encodeURIComponent(value)}`;
+const isIdentified = (m) => Boolean(m.hw_address || m.client_id);
 
 export function rename(m) {
-  const put = (mark, label) => send("PUT", pathOf("labels", mark), { label });
-  const others = marksOf(m).filter((mark) => !m.labels.some((l) => l.value === mark.value));
   propose({ title: naming`Rename ${nameOf(m)}`, verb: "Rename", says: ["The name is for people. Leave it empty to go back to the comment or the host name."],
     fields: [field("Name", { name: "label", value: m.title ?? "", maxlength: 255 })],
     act: async ({ label }) => doneWith(label ? naming`${nameOf(m)} is called ${label} now.` : naming`The name ${nameOf(m)} is removed.`,
-      ...await changeEach([...m.labels, ...label ? others : []], (mark) => put(mark, label))) });
+      label || m.label ? await send("POST", `machines/${encodeURIComponent(m.id)}:label`, { label }) : {}) });
 }
-
-/* --- blocks --- */
-
-const putBlock = (b) => send("PUT", pathOf("blocks", b), b.comment ? { comment: b.comment } : {});
-const dropBlock = (b) => sendEdit("DELETE", pathOf("blocks", b));
-async function block(name, blocks, more = "") {
-  const answers = await changeEach(blocks, putBlock);
-  return doneWith(answers.every((done) => done.unchanged) ? naming`${name} was blocked already.` : [naming`${name} is blocked.`, more], ...answers);
-}
-
-function unblock(name, blocks) {
-  const wide = blocks.find((b) => b.kind === "hw-prefix");
-  const inTurn = ["command", "file"].flatMap((origin) => blocks.filter((b) => (b.origin ?? "command") === origin)); // as the node lifts them
-  const work = mindingFile(async () => doneWith(naming`${name} is unblocked.`, ...await changeEach(inTurn, dropBlock)));
-  if (!wide) act(work);
-  else propose({ title: naming`Unblock ${name}`, verb: "Unblock", says: [`This unblocks every client whose MAC begins with ${wide.value}.`], act: work });
-}
-
-export const unblockAct = (name, blocks) => (blocks.every(mayEdit) ? button("Unblock", () => unblock(name, blocks)) : onlyAdmin("unblock it"));
-
-export const KINDS = { "hw-address": "MAC", "hw-prefix": "MACs that begin with", "client-id": "Client id, in hex", address: "Address" };
-
-export const askToBlock = (m) => propose({ title: m ? naming`Block ${nameOf(m)}` : "Block a client or an address", verb: "Block",
-  says: ["A blocked client gets no address in any network. Nobody gets a blocked address."],
-  fields: [!m && [field("What", { name: "kind" }, h("select", {}, Object.entries(KINDS).map(([value, words]) => h("option", { value }, words)))),
-    field("Which", { name: "value", required: true })], field("Why?", { name: "comment", maxlength: 255 })],
-  act: (b) => (m ? block(nameOf(m), marksOf(m).map((mark) => ({ ...mark, ...b }))) : block(b.value, [b])) });
 
 /* --- reservations --- */
 
@@ -170,34 +138,33 @@ export function leaseActs(lease, m) {
 
 /* --- the buttons --- */
 
-export const blockAct = (m) => mayChange("operate") && (m.blocked ? unblockAct(nameOf(m), m.blocks)
-  : marksOf(m).length > 0 && button("Block", () => act(() => block(nameOf(m), marksOf(m), m.online ? " It can no longer renew its address." : ""))));
+export const blockAct = (m) => mayChange("operate") && (m.blocked ? unblockAct(nameOf(m), m.blocks, m.id) : isIdentified(m) && blockButton(m.id, nameOf(m)));
 
 export const machineActs = (m) => mayChangeIn(m.network) && [dynamicLeases(m).length > 0 && button("Make static", () => act(mindingFile(() => makeStatic(m.id)))),
-  mayChange("operate") && marksOf(m).length > 0 && button("Rename", () => rename(m)), blockAct(m)];
+  mayChange("operate") && isIdentified(m) && button("Rename", () => rename(m)), blockAct(m)];
 
 export function moreActs(m) {
   const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");
   return mayChangeIn(m.network) && [cards.length + m.reservations.length > 0 && m.reservations.every(mayEdit) && button("Give a host name", () => giveHostName(m, cards)),
     fixedOf(m).length > 0 && button("No longer static", () => act(mindingFile(() => unfix(m)))),
     !m.static && button("Reserve an address", () => reserve("", m.hw_address, { subnet: subnetOf(m) })),
-    cards.length > 0 && button("Set its gateway or DNS", () => reserve("", cards[0].hw_address, { subnet: cards[0].subnet, title: naming`Gateway and DNS of ${nameOf(m)}`, showsOwn: true })),
-    mayChange("operate") && !m.blocked && marksOf(m).length > 0 && button("Block with a reason", () => askToBlock(m))];
+    cards.length > 0 && button("Set its gateway or DNS", () => reserve("", cards[0].hw_address, { subnet: cards[0].subnet, title: naming`Gateway and DNS of ${nameOf(m)}`, showsOwn: true }))];
 }
 
 // Asks for the machine only at the click, so that a map can offer this for each square.
 export function addressActs(address, state, network) {
-  const own = [{ kind: "address", value: address }], machine = () => ask(`/v1/machines/${address}`);
+  const own = { kind: "address", value: address }, machine = () => ask(`/v1/machines/${address}`);
   const of = (words, work) => button(words, () => act(mindingFile(work)));
   const unblockIt = async () => {
     const m = await machine().catch(() => null);
-    unblock(m?.blocked ? nameOf(m) : address, m?.blocked ? m.blocks : own);
+    if (m?.blocked) unblock(nameOf(m), m.blocks, m.id);
+    else unblock(address, [own]);
   };
   const unfixIt = async () => {
     const m = await machine();
     return fixedOf(m).some((r) => r.address) ? unfix(m) : { told: "Only an administrator can change this reservation." };
   };
-  return mayChangeIn(network) && (/free|out|closed/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => block(address, own))]
+  return mayChangeIn(network) && (/free|out|closed/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => putBlock(own))]
     : /used|quiet/.test(state) ? of("Make static", () => makeStatic(address))
       : { fixed: of("No longer static", unfixIt), blocked: button("Unblock", unblockIt), quarantined: leaseActs({ address, network, state: "declined" }) }[state]);
 }

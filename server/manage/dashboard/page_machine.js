@@ -1,7 +1,8 @@
 // Shows one machine: the truth at the top, then what happened to it.
 
 import { h, link, to } from "./dom.js";
-import { ask } from "./ask.js";
+import { ask, mayChange } from "./ask.js";
+import { blockButton } from "./block.js";
 import { state } from "./state.js";
 import { lamp, leaseActs, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf, reservedOf } from "./acts.js";
 import { picture } from "./map.js";
@@ -19,13 +20,21 @@ export const load = ({ rest: [id] }) => ask(`/v1/machines/${encodeURIComponent(i
 
 const verdict = (kind, title, ...content) => h("section", { class: `verdict ${kind}` }, h("strong", {}, title), content);
 
+function blockOf(m) {
+  const open = m.identifiers.filter((one) => !one.blocked && !one.shared_with);
+  const blocks = new Map(m.blocks.map((b, i) => [b.block_id ? `${b.block_id} ${b.comment}` : i, b]));
+  return verdict("", open.length > 0 ? "It is blocked only in part." : m.blocks.every((b) => b.network) ? "It gets no address where it is blocked." : "It gets no address.",
+    [...blocks.values()].map((b) => h("p", {}, blockedBy(b), b.origin !== "file" && [", ", ago(b.put_at)], b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")),
+    open.length > 0 && [h("p", {}, "It can still get an address by ", open.map((one, i) => [i > 0 && ", ", h("code", {}, one.value)]), "."),
+      mayChange("operate") && h("p", { class: "row" }, blockButton(m.id, nameOf(m), "Block the rest", "white"))]);
+}
+
 function truth(m) {
   const r = m.refused, isTaken = r?.reason === "STRANGER_CHOSEN";
   const other = state.status.rogue_servers.find((s) => (isTaken ? s.server === r.server : !s.accepted_by && s.hw_address in m.cards));
   if (isTaken || other) return verdict(other && !other.accepted_by ? "grave" : "", isTaken ? "It chose a rogue DHCP server." : "This is a rogue DHCP server.",
     other && h("p", { class: "row" }, link("Show the server", to("stranger", other.network, other.server), "button white")));
-  if (m.blocked) return verdict("", m.blocks.every((b) => b.network) ? "It gets no address where it is blocked." : "It gets no address.",
-    m.blocks.map((b) => h("p", {}, blockedBy(b), b.origin !== "file" && [", ", ago(b.put_at)], b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
+  if (m.blocked) return blockOf(m);
   if (!r || (r.reason === "RESERVED_NOT_FREE" && m.waits.length > 0)) return null;
   if (r.cause_gone) return h("section", { class: "card" }, h("h2", {}, "It got no address when it last asked."),
     h("p", {}, prose(sentence(r.next)), " ", code(r.reason)));

@@ -4,7 +4,8 @@ import { button, h, link, to } from "./dom.js";
 import { ask, mayChange, mayChangeSome } from "./ask.js";
 import { later } from "./busy.js";
 import { changed, keep, state, where } from "./state.js";
-import { addressOf, alsoOf, askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblockAct } from "./acts.js";
+import { addressOf, alsoOf, blockAct, lamp, machineLink, makerOf, rename, reserve } from "./acts.js";
+import { askToAddBlock, KINDS, unblockAct } from "./block.js";
 import { askToChangeAll } from "./act_on_all.js";
 import { askToExport } from "./export.js";
 import { askToImport } from "./import.js";
@@ -102,7 +103,7 @@ export function render(data) {
   return { title: isNone ? "No address" : "Clients", content: [
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, isNone && total ? "Why do they get no address?" : "Clients"),
       isNone && h("p", {}, total ? `${plural(total, "client")} asked in the last hour, and got none.` : `No client${search && " like that"} has been refused an address in the last hour.`)),
-    !isNone && h("p", { class: "row" }, mayChangeSome() && [show !== "blocked" && [button("Reserve an address", () => reserve()), button("Import reservations", askToImport)], show === "blocked" && button("Add a block", () => askToBlock())],
+    !isNone && h("p", { class: "row" }, mayChangeSome() && [show !== "blocked" && [button("Reserve an address", () => reserve()), button("Import reservations", askToImport)], show === "blocked" && button("Add a block", askToAddBlock)],
       mayChangeSome() && total > 1 && button(`Change all ${count(total)}`, () => askToChangeAll(filter, total)),
       button("Export", () => askToExport(filter)))),
     Object.keys(within).length > 0 && h("p", { class: "row" }, h("span", {}, "Only those", within.network && [" in ", link(within.network, to("networks", within.network))],

@@ -10,7 +10,7 @@
  * can undo what another has changed.
  *
  *     {"reservation": ID, "version": N, "before": {as in network.yaml}}
- *     {"block": KIND, "value": TEXT, "version": N, "before": {"comment": TEXT}}
+ *     {"block": KIND, "value": TEXT, "version": N, "before": {"comment": TEXT, "block_id": N}}
  *     {"label": KIND, "value": TEXT, "version": N, "before": {"comment": TEXT}}
  *     {"settings": VERSION}
  *

@@ -16,6 +16,7 @@ enum group_identifier_kind {
     GROUP_CLIENT, /* client ID of a client without a MAC address */
     GROUP_NAME,
     GROUP_RESERVATION,
+    GROUP_BLOCK, /* a block_id */
 };
 
 struct groups {

@@ -23,24 +23,25 @@ enum {
     IS_NETWORK, /* for a block or a label: its author */
     IS_PORT,
     IS_VERSION, /* of a block; 0 for one of the settings */
-    IS_V6,      /* reserved addresses and prefixes, separated by spaces */
+    IS_V6,      /* reserved addresses and prefixes, separated by spaces; or a block_id */
     PARTS,
     CLIENT_BITS = 1 << 20,
 };
 
-#define OF_SUBJECT(kind, table)                                                    \
-    "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), "    \
-    "iif(kind = 'client-id', value, NULL), iif(kind = 'duid', value, NULL), "      \
-    "iif(kind = 'hw-prefix', value, NULL), NULL, "                                 \
-    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL, version, NULL FROM " table \
+#define OF_SUBJECT(kind, block_id, table)                                                  \
+    "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), "            \
+    "iif(kind = 'client-id', value, NULL), iif(kind = 'duid', value, NULL), "              \
+    "iif(kind = 'hw-prefix', value, NULL), NULL, "                                         \
+    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL, version, " block_id " FROM " table \
     " WHERE kind NOT LIKE 'address%'"
-#define OF_BLOCKS OF_SUBJECT("1", "block")
+#define OF_BLOCKS OF_SUBJECT("1", "block_id", "block")
 #define OF_CLASSES                                                               \
     OF_SUBJECT(                                                                  \
         "1",                                                                     \
+        "NULL",                                                                  \
         "(SELECT c.*, 0 AS version, applied_at_ms AS put_at_ms, NULL AS author " \
         "FROM class_block AS c, setting)")
-#define OF_LABELS OF_SUBJECT("2", "label")
+#define OF_LABELS OF_SUBJECT("2", "NULL", "label")
 
 /*
  * Queries the tables, because the views are too slow for hundreds of thousands of rows.
@@ -149,6 +150,7 @@ static struct block block_of(
         .put_at = { strtoll(parts[IS_ID], NULL, 10) },
         .comment = keep_text(s, parts[IS_COMMENT]),
         .author = keep_text(s, parts[IS_NETWORK]),
+        .block_id = strtoull(parts[IS_V6], NULL, 10),
     };
 }
 
@@ -214,6 +216,13 @@ static bool keep_annotation(void *data, unsigned n, const struct query_cell *cel
             block->subject.kind == BLOCK_DUID
                 ? groups_number(&s->client_index->groups, GROUP_DUID, block->subject.value)
                 : client_index_identifier(s->client_index, annotation->mac, annotation->client);
+        if (block->block_id != 0) {
+            join(
+                &s->client_index->groups,
+                annotation->identifier,
+                GROUP_BLOCK,
+                bytes_of(&block->block_id, sizeof block->block_id));
+        }
     }
     annotation->is_found |= matches_term(&s->term, annotation, parts);
     *r->end = annotation;
@@ -253,9 +262,11 @@ int scan_read_annotations(struct scan *s, const char *database, char error[QUERY
             client_index_identifier(s->client_index, scan_mac_of(one), one->client_key);
         uint32_t bit = client_index_hash(one->client_key) % CLIENT_BITS;
 
-        if (one->is_ipv6) {
-            join(&s->client_index->groups, identifier, GROUP_DUID, one->client_key);
-        }
+        join(
+            &s->client_index->groups,
+            identifier,
+            GROUP_DUID,
+            one->is_ipv6 ? one->client_key : client_id_duid(one->client_key));
         if (reading.clients != NULL && (reading.clients[bit / 8] >> bit % 8 & 1) != 0) {
             join(&s->client_index->groups, identifier, GROUP_CLIENT, one->client_key);
         }

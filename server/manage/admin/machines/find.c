@@ -71,6 +71,7 @@ struct machine *scan_find_by_identifier(struct scan *s, const char *hex)
     if (hex[0] == '\0' || !text_parse_hex(hex, &out)) {
         return NULL;
     }
+    s->id = arena_copy(&s->arena, writer_done(&out));
     for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
         struct machine *m =
             groups_find(&s->client_index->groups, kinds[i], writer_done(&out), &identifier)

@@ -85,6 +85,10 @@ bool machines_visit(
 json_t *machines_find_one(
     const struct http_request *request, struct http_answer *answer, json_t *past);
 
+/* The same for the machine @id, without DNS names and waits. */
+json_t *machines_find_by_id(
+    const struct http_request *request, struct http_answer *answer, const char *id, json_t *past);
+
 /* Returns the query argument @name as a search term (borrowed), or NULL with 400 in @answer if it
  * is empty or too long. */
 const char *machines_read_search(

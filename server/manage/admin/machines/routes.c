@@ -239,10 +239,10 @@ static bool add_waits(
     return json_object_set_new(machine, "waits", waits) == 0;
 }
 
-json_t *machines_find_one(
-    const struct http_request *request, struct http_answer *answer, json_t *past)
+json_t *machines_find_by_id(
+    const struct http_request *request, struct http_answer *answer, const char *id, json_t *past)
 {
-    const struct machine_query q = { .id = request->captures[0], .limit = 1, .past = past };
+    const struct machine_query q = { .id = id, .limit = 1, .past = past };
     struct selector selector;
 
     if (!selector_parse(q.id, &selector) ||
@@ -259,6 +259,14 @@ json_t *machines_find_one(
         http_problem(answer, MHD_HTTP_NOT_FOUND, "no such client is known", NULL);
     }
     json_decref(found);
+    return one;
+}
+
+json_t *machines_find_one(
+    const struct http_request *request, struct http_answer *answer, json_t *past)
+{
+    json_t *one = machines_find_by_id(request, answer, request->captures[0], past);
+
     if (one != NULL && (!dns_names_add(request, answer, json_object_get(one, "leases")) ||
                         !dns_names_add(request, answer, json_object_get(one, "leases6")) ||
                         !dns_names_add(request, answer, json_object_get(one, "registrations")) ||

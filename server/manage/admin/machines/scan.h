@@ -68,6 +68,7 @@ struct scan {
     struct lease_names lease_names; /* the DNS names that start with it */
     struct ip4 address;             /* the query's `id` as an IPv4 address, or IP4_ANY */
     struct prefix6 v6;              /* the same for IPv6, or length 0 */
+    struct bytes id;                /* the same as a MAC address or identifier, or empty */
     uint32_t n_slots4;              /* IPv4 slots of the cache */
     int64_t now_ms;
     struct arena arena;
@@ -145,6 +146,12 @@ static inline struct bytes scan_called(const struct machine *m, const struct mac
     return k->label.n > 0 ? k->label : k->comment;
 }
 
+/* Returns the `block_id` of @b, which may be NULL. */
+static inline json_t *scan_block_id_json(const struct block *b)
+{
+    return b == NULL || b->block_id == 0 ? json_null() : json_integer((json_int_t)b->block_id);
+}
+
 static inline bool scan_is_active(const struct scan *s, const struct lease *l)
 {
     return (l->state == LEASE_BOUND || l->state == LEASE_REVOKED) && l->expires_at.ms > s->now_ms;
@@ -179,5 +186,9 @@ bool scan_write_briefs(struct scan *s, const uint32_t *groups, size_t n);
  */
 json_t *scan_show(struct scan *s, uint32_t group);
 int scan_fill_in(struct scan *s, const char *database, char error[QUERY_ERROR_MAX]);
+
+/* identifiers.c: adds the `identifiers` of the host that the query's `id` names to the machine on
+ * the page. Returns 0 or ERR_NOMEM. */
+int scan_show_identifiers(struct scan *s, uint32_t group);
 
 #endif

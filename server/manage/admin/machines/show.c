@@ -105,6 +105,9 @@ json_t *scan_show(struct scan *s, uint32_t group)
     oui_add(shown);
     m->extra->shown = shown;
     s->on_page[group / 8] |= (uint8_t)(1u << group % 8);
+    if (s->query->id != NULL && scan_show_identifiers(s, group) != 0) {
+        s->arena.is_exhausted = true;
+    }
     return shown;
 }
 
@@ -152,6 +155,7 @@ static json_t *block_json(const struct scan *s, const struct block *b)
     json_t *shown = subject_json(s, b, "comment");
 
     (void)json_object_set_new(shown, "origin", json_string(b->version == 0 ? "file" : "command"));
+    (void)json_object_set_new(shown, "block_id", scan_block_id_json(b));
     return shown;
 }
 

@@ -182,13 +182,23 @@ static const char *kind_of_change(const json_t *machine, const json_t *event)
     return is_handed_on && !was_its ? "reserved" : kind;
 }
 
+/* Returns whether @event is a further row of the block or label that the last entry tells of. */
+static bool is_repeated(const struct story *s, const char *kind, const json_t *event)
+{
+    const json_t *last = json_array_get(s->entries, json_array_size(s->entries) - 1);
+
+    return strncmp(kind, "reserv", strlen("reserv")) != 0 &&
+           strcmp(member_text(last, "kind"), kind) == 0 &&
+           strcmp(member_text(last, "at"), member_text(event, "at")) == 0;
+}
+
 static void add_changes(struct story *s, const json_t *machine)
 {
     for (size_t i = json_array_size(s->changes); i > 0; i--) {
         json_t *event = event_values(json_array_get(s->changes, i - 1));
         const char *kind = kind_of_change(machine, event);
 
-        if (kind != NULL) {
+        if (kind != NULL && !is_repeated(s, kind, event)) {
             const char *v6 = member_text(event, "address6");
 
             v6 = v6[0] == '\0' ? member_text(event, "prefixes") : v6;

@@ -14,8 +14,14 @@ static const char *const tests[WHERE_KEY_COUNT] = {
 
 void blocks_write_query(const char *columns, const struct where *where, struct strbuf *sql)
 {
-    strbuf_printf(sql, "SELECT %s FROM blocks WHERE 1", columns);
+    strbuf_printf(sql, "WITH met AS (SELECT * FROM blocks WHERE 1");
     where_write_sql(where, tests, sql);
+    strbuf_printf(/* a block is selected whole */
+                  sql,
+                  "), whole AS (SELECT * FROM met WHERE block_id IS NULL UNION ALL "
+                  "SELECT * FROM blocks WHERE block_id IN (SELECT block_id FROM met)) SELECT %s "
+                  "FROM whole",
+                  columns);
     strbuf_printf(sql, " ORDER BY kind, value");
 }
 

@@ -39,7 +39,7 @@ static bool is_same(const struct entry *e)
 {
     const struct block_change *c = &e->change;
 
-    return e->former.version != 0 && !c->removes &&
+    return e->former.version != 0 && !c->removes && c->block_id == e->former.block_id &&
            (c->keeps_comment || bytes_equal(c->comment, e->former.comment));
 }
 
@@ -67,6 +67,7 @@ static struct command command_of(const struct entry *e, struct bytes author, uin
         .block = { .subject = c->subject,
                   .comment = c->comment,
                   .author = author,
+                  .block_id = c->block_id,
                   .expected_version = version },
     };
 }
@@ -95,6 +96,11 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         struct entry *e = &b->entries[i];
 
         look_up(sources->store, &call->arena, e);
+        if (!store_has(sources->store, FEATURE_CLIENT_BLOCKS)) {
+            e->change.block_id = 0;
+        } else if (e->former.version != 0 && !e->change.sets_block_id) {
+            e->change.block_id = e->former.block_id;
+        }
         if (e->change.version != 0 && e->change.version != version_of(&e->former)) {
             return change_refuse(
                 call, OUTCOME_STALE, "somebody has changed the %s since", noun_of(&e->change));
@@ -153,7 +159,12 @@ static json_t *before_json(const struct block *former)
 
     (void)snprintf(
         comment, sizeof comment, "%.*s", (int)former->comment.n, (const char *)former->comment.at);
-    return json_pack("{s:o}", "comment", rows_text(comment));
+    return json_pack(
+        "{s:o, s:o*}",
+        "comment",
+        rows_text(comment),
+        "block_id",
+        former->block_id == 0 ? NULL : json_integer((json_int_t)former->block_id));
 }
 
 static json_t *undo_step_of(const struct entry *e, uint64_t index)

@@ -15,6 +15,8 @@ struct block_change {
     struct block_subject subject;
     struct bytes comment; /* or the text of a label */
     bool keeps_comment;   /* if there is a row already */
+    uint64_t block_id;    /* for a new row of a block */
+    bool sets_block_id;   /* also for a row that exists */
     uint64_t version;     /* that the row must still have, or CHANGE_NO_VERSION; 0: any */
 };
 

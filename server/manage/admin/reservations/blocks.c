@@ -5,6 +5,8 @@
 #include "server/config/values.h"
 #include "server/manage/admin/leases/no_lease.h"
 #include "server/manage/admin/leases/one_lease.h"
+#include "server/manage/admin/machines/changes.h"
+#include "server/manage/admin/reservations/block_list.h"
 #include "server/manage/admin/reservations/block_set.h"
 #include "server/manage/admin/reservations/block_value.h"
 #include "server/manage/admin/reservations/class_unblock.h"
@@ -102,15 +104,24 @@ static bool read_holder(
 
 /* --- changes --- */
 
-/* Makes the change of @t, and answers with the @note, unless that is empty. */
+/* Makes the change of @t, and answers with the @note, if any. A block is lifted whole. */
 static void answer_change(
     const struct http_request *request,
     struct http_answer *answer,
     struct target *t,
     const char *note)
 {
-    json_t *result = block_set_run(request, answer, &t->change, 1);
+    struct block_list list;
 
+    block_list_init(&list);
+    block_list_add_change(&list, t->change);
+
+    const bool lifts = t->change.removes && !t->change.is_label;
+    json_t *result = !lifts || block_list_widen(request, answer, &list)
+                         ? block_list_run(request, answer, &list)
+                         : NULL;
+
+    block_list_deinit(&list);
     if (note[0] != '\0') {
         (void)json_object_set_new(result, "note", json_string(note));
     }
@@ -146,7 +157,7 @@ void api_block_holder(const struct http_request *request, struct http_answer *an
     struct target t;
 
     if (read_block(request, answer, &t) && read_holder(request, answer, &t)) {
-        answer_change(request, answer, &t, "");
+        machines_block(request, answer, request->captures[0]);
     }
 }
 
@@ -168,10 +179,12 @@ static bool read_label(
 
 void api_label_holder(const struct http_request *request, struct http_answer *answer)
 {
+    char id[2 * UINT8_MAX + 1];
     struct target t;
 
     if (read_label(request, answer, &t) && read_holder(request, answer, &t)) {
-        answer_change(request, answer, &t, "");
+        machines_label(
+            request, answer, bytes_format_hex(t.change.subject.value, '\0', id, sizeof id));
     }
 }
 

@@ -102,7 +102,9 @@ static bool run_batch(struct revert *r, struct revert_change **due, unsigned n)
         changes[i] = (struct block_change){ .is_label = due[i]->kind == REVERT_LABEL,
                                             .removes = due[i]->wanted == NULL,
                                             .subject = b->subject,
-                                            .comment = b->comment };
+                                            .comment = b->comment,
+                                            .block_id = b->block_id,
+                                            .sets_block_id = true };
     }
 
     json_t *result = changes == NULL ? NULL : block_set_run(&r->request, r->answer, changes, n);

@@ -259,7 +259,7 @@ static bool plan_blocks(
     for (unsigned at = 0; is_good && (b = block_table_next(wanted, &at)) != NULL;) {
         const struct block *now = block_table_find(current, &b->subject);
 
-        if (now == NULL || !bytes_equal(now->comment, b->comment)) {
+        if (now == NULL || !bytes_equal(now->comment, b->comment) || now->block_id != b->block_id) {
             is_good = add(r, (struct revert_change){ .kind = kind, .current = now, .wanted = b });
         }
         is_good = is_good && (kind == REVERT_LABEL || network_map_put_block(r->target, b) == 0);

@@ -84,7 +84,7 @@ static const char *read_block(struct plan *p, const json_t *step, const char *no
     struct block_value v;
     char hex[2 * UINT8_MAX + 1], key[sizeof hex + 24];
 
-    if (version_of(step) == 0 ||
+    if (version_of(step) == 0 || (uint64_t)member_number(before, "block_id") > BLOCK_ID_MAX ||
         (before != NULL && (comment == NULL || !values_is_note(comment))) ||
         !block_value_parse(member_text(step, noun), member_text(step, "value"), &v)) {
         return malformed;
@@ -98,6 +98,8 @@ static const char *read_block(struct plan *p, const json_t *step, const char *no
         .removes = before == NULL,
         .subject = { v.kind, arena_copy(&p->arena, identifier_bytes(&v.id)) },
         .comment = bytes_of_text(member_text(before, "comment")),
+        .block_id = (uint64_t)member_number(before, "block_id"),
+        .sets_block_id = true,
         .version = version_of(step),
     };
     (void)bytes_format_hex(identifier_bytes(&v.id), '\0', hex, sizeof hex);

@@ -6,6 +6,8 @@
 #include "server/manage/admin/reservations/block_value.h"
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/listing.h"
+#include "server/manage/ctl/output/json_out.h"
+#include "server/services/json/member.h"
 
 /* `leasehold block`: lists, adds and removes blocked clients and addresses. */
 
@@ -84,4 +86,67 @@ int ctl_block_remove(const struct ctl_line *line)
         names_one = names_one || line->values[kinds[i].option] != NULL;
     }
     return ctl_change_one_or_many(line, names_one, ctl_block_change);
+}
+
+/* --- `leasehold lease block` --- */
+
+static void print_identifiers(const json_t *identifiers)
+{
+    for (size_t i = 0; i < json_array_size(identifiers); i++) {
+        const json_t *one = json_array_get(identifiers, i);
+        const char *other = member_text(one, "shared_with");
+
+        (void)printf(
+            "%-10s  %s%s%s\n",
+            member_text(one, "kind"),
+            member_text(one, "value"),
+            other[0] == '\0' ? "" : "  left out: another host has it too, ",
+            other);
+    }
+}
+
+/* Shows what the node would block, and asks if that is more than one identifier. Returns the exit
+ * code. */
+static int preview(const struct ctl_line *line, const char *address)
+{
+    const bool is_dry_run = line->values[CTL_OPTION_DRY_RUN] != NULL;
+    const struct node_request request = { .route = REQUEST(get_machine),
+                                          .values = { address },
+                                          .may_be_missing = !is_dry_run };
+    struct node_response answer;
+    int exit = ctl_send(line, &request, NULL, &answer);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+
+    json_t *identifiers = json_object_get(answer.body, "identifiers");
+
+    if (ctl_wants_json(line)) {
+        (void)ctl_print_json(json_pack("{s:O?}", "identifiers", identifiers));
+    } else {
+        print_identifiers(identifiers);
+    }
+    if (!is_dry_run && json_array_size(identifiers) > 1 && ctl_is_interactive(line) &&
+        line->values[CTL_OPTION_YES] == NULL && !ctl_confirm(stdin, "block this client?", false)) {
+        exit = ctl_fail(CTL_REFUSED, "nothing is changed");
+    }
+    node_response_deinit(&answer);
+    return exit;
+}
+
+int ctl_lease_block(const struct ctl_line *line)
+{
+    const bool is_dry_run = line->values[CTL_OPTION_DRY_RUN] != NULL;
+    char address[CTL_VALUE_MAX];
+
+    if (!ctl_path_value(line, address)) {
+        return CTL_USAGE;
+    }
+
+    const int exit = is_dry_run || !ctl_wants_json(line) ? preview(line, address) : CTL_DONE;
+
+    return exit != CTL_DONE || is_dry_run
+               ? exit
+               : ctl_change_at(line, (const char *const[NODE_VALUES_MAX]){ address });
 }
