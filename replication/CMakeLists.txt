@@ -62,6 +62,7 @@ add_library(replication STATIC
   peer/host_fence.c
   peer/keys_file.c
   peer/loans_writer.c
+  peer/log_clock.c
   peer/mesh.c
   peer/mesh_greet.c
   peer/mesh_hold.c

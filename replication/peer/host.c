@@ -18,6 +18,7 @@
 #include "replication/peer/host_fence.h"
 #include "replication/peer/keys_file.h"
 #include "replication/peer/loans_writer.h"
+#include "replication/peer/log_clock.h"
 #include "replication/peer/peer_files.h"
 #include "replication/peer/places_file.h"
 #include "replication/peer/reached_file.h"
@@ -314,36 +315,10 @@ static int send_raft(
     return mesh_send_raft(((struct host *)data)->mesh, request, message, sent);
 }
 
-/*
- * ---- The Raft log's timestamps as a lower bound of the wall clock
- *
- * A host without a battery-backed clock starts in the past, and its NTP client may depend on this
- * very DHCP server. The log was written by the clocks of a majority, so the true time is later.
- */
-
-enum { BEHIND_MS = 60000 };
-
-/* Passes the log's time to TLS as a lower bound, and logs a wall clock that is behind it. */
 static void check_clock(struct host *h)
 {
-    struct instant log_time = wall_of(store_wall(h->store), store_cluster_time(h->store));
-    struct instant wall = turn_clock_wall(h->config.clock);
-    bool is_behind = instant_before(instant_add_ms(wall, BEHIND_MS), log_time);
-    char clock[INSTANT_TEXT_MAX], at_least[INSTANT_TEXT_MAX];
-
-    if (h->tls != NULL) {
-        tls_set_proven(h->tls, log_time);
-    }
-    if (is_behind && !h->is_clock_behind) {
-        log_warning(
-            "clock-behind",
-            "clock=%s log=%s next=\"clients are still served; if this clock is wrong, set it\"",
-            instant_format(wall, clock),
-            instant_format(log_time, at_least));
-    } else if (!is_behind && h->is_clock_behind) {
-        log_info("clock-right", "clock=%s", instant_format(wall, clock));
-    }
-    h->is_clock_behind = is_behind;
+    h->is_clock_behind =
+        log_clock_check(h->store, h->tls, turn_clock_wall(h->config.clock), h->is_clock_behind);
 }
 
 /* Ends the process if the log has commands from a later start of this node, because this start
