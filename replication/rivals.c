@@ -91,9 +91,10 @@ struct instant replica_claims_since(const struct replica *r)
 
     bool has_claims = lineage_has_former_out(r->store);
 
-    for (unsigned i = 0; i < r->status.n; i++) {
-        has_claims |= r->status.members[i].collisions.n_clients > 0 &&
-                      status_is_fresh(&r->status, i, replica_now(r));
+    /* The leases go on while the node that has reported them is down. */
+    for (const struct member *m = r->status.members; m < r->status.members + r->status.n; m++) {
+        has_claims |= m->collisions.n_clients > 0 &&
+                      replica_now(r).ms - m->received_at.ms <= m->collisions.left_s * INT64_C(1000);
     }
     return has_claims ? last->since : (struct instant){ 0 };
 }

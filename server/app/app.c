@@ -323,6 +323,7 @@ static void on_tick(uv_timer_t *timer)
     name_transfer_tick(a->name_transfer);
     app_spare_probe_tick(a);
     app_recover_tick(a);
+    app_collisions_tick(a);
     app_own_address_tick(a);
 }
 

@@ -12,7 +12,9 @@
  * new cluster never learns of them, so it may give their addresses to other clients.
  *
  * The node restarts when it is fenced. One line in a file carries the number of clients and the
- * seconds of the longest loan to the next process, which removes the file. No wall clock counts.
+ * seconds of the longest loan to the next process. While the node reports them, the cluster gives
+ * out last what it may have lent (hold_old_claim()), so the file stays until that time is over. No
+ * wall clock counts, so each start waits all of it.
  */
 static const char file_name[] = "collisions";
 
@@ -61,9 +63,17 @@ static void parse(void *data, uint32_t n_clients, const char *value)
 
 void app_collisions_report(struct app *a)
 {
+    dir_read_node_lines(dir_of(a), file_name, parse, a);
+}
+
+void app_collisions_tick(struct app *a)
+{
     char path[PATH_MAX];
 
-    dir_read_node_lines(dir_of(a), file_name, parse, a);
+    if (a->collisions.n_clients == 0 || instant_before(app_monotonic(a), a->collisions.until)) {
+        return;
+    }
+    a->collisions.n_clients = 0;
     if (dir_path(dir_of(a), file_name, path)) {
         (void)unlink(path); /* if that fails, the next start only reports it again */
     }

@@ -327,6 +327,7 @@ void app_spare_probe_tick(struct app *a);
 /* collisions.c: notes the loans of a node that is fenced, and reports them after its restart */
 void app_collisions_save(struct app *a);
 void app_collisions_report(struct app *a);
+void app_collisions_tick(struct app *a);
 void app_collisions_gossip_fill(struct app *a, struct gossip *ret_gossip);
 
 /* event_file.c: keeps the events that wait for quorum over a stop, and queues them again */

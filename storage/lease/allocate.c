@@ -183,9 +183,10 @@ static bool is_unclaimed(const struct search *s, struct ip4 a)
  */
 static bool is_wanted_by_old_node(const struct search *s, const struct lease *l)
 {
-    const enum old_claim claim = hold_old_claim(&l->period, s->request->claims_since);
+    const struct instant since = s->request->claims_since;
 
-    return claim > s->worst_claim && !(claim == OLD_CLAIM_OF_CLIENT && is_clients(s, l, false));
+    return since.ms != 0 &&
+           hold_old_claim(&l->period, since, is_clients(s, l, false)) > s->worst_claim;
 }
 
 /* Returns true if the client can get the address of its lease @l again. With @any_mac, an ended
@@ -586,7 +587,7 @@ static bool search_edges_last(struct search *s)
 
 static bool search_group(struct search *s, bool for_classes)
 {
-    const enum old_claim end = s->request->claims_since.ms == 0 ? OLD_CLAIM_OF_CLIENT : OLD_CLAIMS;
+    const enum old_claim end = s->request->claims_since.ms == 0 ? OLD_CLAIM_NONE + 1 : OLD_CLAIMS;
 
     s->for_classes = for_classes;
     for (s->worst_claim = OLD_CLAIM_NONE; s->worst_claim < end; s->worst_claim++) {

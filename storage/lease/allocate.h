@@ -31,8 +31,8 @@
  * addresses outnumber them, since a hash then rarely hits a lost lease.
  *
  * After a recovery, a node of the old cluster may start where it does not learn of that. So the
- * addresses that it keeps for its clients go last, and its spare addresses last of all, even if the
- * client has had one of them or asks for it (hold_old_claim()).
+ * addresses that it keeps or may keep for other clients go last, and its spare addresses last of
+ * all, even if the client has had one of them or asks for it (hold_old_claim()).
  *
  * A node's share is the addresses with address % n_ranks == rank. This splits even a pool of ten
  * addresses evenly, and is a simple mask for each word of 64 addresses. Pure: the same arguments

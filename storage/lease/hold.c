@@ -129,15 +129,21 @@ bool hold_is_orphan(const struct lease_period *t)
     return (t->hold & ~HOLD_LASTING) == (HOLD_SPARE | HOLD_CLOSED) && t->node == 0;
 }
 
-enum old_claim hold_old_claim(const struct lease_period *t, struct instant since)
+enum old_claim hold_old_claim(const struct lease_period *t, struct instant since, bool is_own)
 {
-    if (since.ms == 0 || instant_before(since, t->started_at)) {
+    const bool has_begun_since = instant_before(since, t->started_at);
+
+    if (since.ms == 0) {
         return OLD_CLAIM_NONE;
     }
     if (lease_period_is_spare(t)) {
-        return hold_is_orphan(t) || hold_was_orphan(t) ? OLD_CLAIM_OF_ANYBODY : OLD_CLAIM_NONE;
+        return !has_begun_since && (hold_is_orphan(t) || hold_was_orphan(t)) ? OLD_CLAIM_OF_ANYBODY
+                                                                             : OLD_CLAIM_NONE;
     }
-    return instant_before(since, t->held_until) ? OLD_CLAIM_OF_CLIENT : OLD_CLAIM_NONE;
+    if (is_own || !instant_before(since, t->held_until)) {
+        return OLD_CLAIM_NONE;
+    }
+    return has_begun_since ? OLD_CLAIM_UNKNOWN : OLD_CLAIM_OF_CLIENT;
 }
 
 bool hold_spare_admits(

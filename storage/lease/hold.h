@@ -124,11 +124,22 @@ static inline bool hold_was_orphan(const struct lease_period *t)
 }
 
 /* To whom a node of a replaced cluster may still give an address that is free here. */
-enum old_claim { OLD_CLAIM_NONE, OLD_CLAIM_OF_CLIENT, OLD_CLAIM_OF_ANYBODY, OLD_CLAIMS };
+enum old_claim {
+    OLD_CLAIM_NONE,
+    OLD_CLAIM_UNKNOWN, /* the row has begun since the recovery, and no longer tells */
+    OLD_CLAIM_OF_CLIENT,
+    OLD_CLAIM_OF_ANYBODY,
+    OLD_CLAIMS,
+};
 
-/* Returns that for the row @t, after the recovery at @since (0: no old node counts). Such a node
- * keeps the spare addresses that it had, and the leases that were held then. */
-enum old_claim hold_old_claim(const struct lease_period *t, struct instant since);
+/*
+ * Returns the claim that speaks against giving the address of @t to a client, after the recovery at
+ * @since (0: no old node counts). Such a node keeps the spare addresses that it had, and the leases
+ * that were held then. @is_own says that the row names this very client.
+ *
+ * Whatever chooses an address for a client asks this, and takes the lowest claim first.
+ */
+enum old_claim hold_old_claim(const struct lease_period *t, struct instant since, bool is_own);
 
 /* Returns whether @t is a spare address that a Bind of @origin may give to a client. */
 bool hold_spare_admits(

@@ -11,7 +11,6 @@
 #include "base/reader.h"
 #include "base/writer.h"
 #include "storage/lease/circuit.h"
-#include "storage/lease/hold.h"
 
 /* The state of one allocation. */
 struct search {
@@ -108,20 +107,30 @@ static bool avoids(struct search *s, struct prefix6 p, const struct verdict6 *v)
     return true;
 }
 
-/* Returns true if a node of a replaced cluster may give the free @p to another client. */
-static bool is_wanted_by_old_node(struct search *s, struct prefix6 p, enum choice6_source source)
+enum old_claim lease6_old_claim(
+    const struct lease6_context *g, const struct choice6_request *request, struct prefix6 p)
 {
     struct lease6 row;
 
-    if (s->r->claims_since.ms == 0 || s->n_claimed == CHOICE6_AVOIDED_MAX ||
-        source == CHOICE6_RESERVATION || !lease6_table_find(s->g->leases, p, &row) ||
-        !lease_period_is_remembered(&row.period)) {
-        return false;
+    if (request->claims_since.ms == 0 || !lease6_table_find(g->leases, p, &row) ||
+        lease6_is_held(&row, g->now)) {
+        return OLD_CLAIM_NONE;
     }
 
-    const enum old_claim claim = hold_old_claim(&row.period, s->r->claims_since);
-    const bool is_own = bytes_equal(row.client.duid, s->r->ia.client->duid);
-    const bool is_wanted = claim > s->worst_claim && !(claim == OLD_CLAIM_OF_CLIENT && is_own);
+    const bool is_own = bytes_equal(row.client.duid, request->ia.client->duid);
+
+    /* A client that renews what it never had here has got that from the old node. */
+    if (request->is_renewal && !is_own && prefix6_equal(p, request->wanted)) {
+        return OLD_CLAIM_NONE;
+    }
+    return hold_old_claim(&row.period, request->claims_since, is_own);
+}
+
+/* Returns true if a node of a replaced cluster may give the free @p to another client. */
+static bool is_wanted_by_old_node(struct search *s, struct prefix6 p, enum choice6_source source)
+{
+    const bool is_wanted =
+        source != CHOICE6_RESERVATION && lease6_old_claim(s->g, s->r, p) > s->worst_claim;
 
     s->n_claimed += is_wanted;
     return is_wanted;
@@ -282,8 +291,9 @@ static bool take_next(
 {
     struct prefix6 slot = { range.first, p->length };
 
-    for (unsigned i = 0; i < CHOICE6_PASSED_MAX && !is_limited(s) &&
-                         lease6_table_next_free(s->g->leases, &slot, range.last, which);
+    for (unsigned i = 0;
+         i < CHOICE6_PASSED_MAX && !is_limited(s) && s->n_claimed < CHOICE6_CLAIMED_MAX &&
+         lease6_table_next_free(s->g->leases, &slot, range.last, which);
          i++) {
         if (take(s, slot, CHOICE6_NEW)) {
             return true;
@@ -401,11 +411,13 @@ static bool take_remembered(struct search *s, int rank)
 {
     bool is_taken = take_of_rank(s, rank, TREE_HOLDING);
 
-    while (!is_taken && s->n_claimed > 0 && s->worst_claim < OLD_CLAIM_OF_ANYBODY) {
+    while (!is_taken && s->n_claimed > 0) {
         s->worst_claim++;
+        s->n_claimed = 0;
         is_taken = take_of_rank(s, rank, TREE_HOLDING);
     }
     s->worst_claim = OLD_CLAIM_NONE;
+    s->n_claimed = 0;
     return is_taken;
 }
 

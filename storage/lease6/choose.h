@@ -1,6 +1,7 @@
 #ifndef STORAGE_LEASE6_CHOOSE_H
 #define STORAGE_LEASE6_CHOOSE_H
 
+#include "storage/lease/hold.h"
 #include "storage/lease6/rules.h"
 
 /*
@@ -37,6 +38,7 @@ enum {
     CHOICE6_PASSED_MAX = 65536,
     CHOICE6_SAMPLES = 1024,     /* most rows of a pool that are compared after a restore */
     CHOICE6_AVOIDED_MAX = 1024, /* most registered addresses skipped in one choice */
+    CHOICE6_CLAIMED_MAX = 4096, /* most rows skipped for one claim of an old node */
 };
 
 struct choice6_request {
@@ -49,7 +51,8 @@ struct choice6_request {
     uint8_t length_to_beat; /* accept only lengths nearer to the hint than this; 0: any */
     bool may_move;          /* to the pool of a class */
     bool is_just_restored;
-    struct instant claims_since; /* see hold_old_claim(); 0 for a renewal */
+    bool is_renewal;             /* the client uses `wanted` already */
+    struct instant claims_since; /* see hold_old_claim() */
     /* Returns true for a candidate that must be skipped, in any of the steps. May be NULL. */
     bool (*is_kept)(void *data, struct prefix6 p);
     /*
@@ -76,6 +79,10 @@ struct choice6 {
     /* if `has_other`, the Bind6 item must state what happens to that lease */
     struct verdict6 verdict;
 };
+
+/* Returns the claim of an old node that speaks against giving @p to the client of @request. */
+enum old_claim lease6_old_claim(
+    const struct lease6_context *g, const struct choice6_request *request, struct prefix6 p);
 
 /* Returns DONE and fills *@ret_choice; UNAVAILABLE if nothing is free; BLOCKED for a blocked
  * client; or LIMITED, with the limit in the verdict. */

@@ -499,12 +499,15 @@ static bool is_short(const struct stock *k)
 static void take(
     const struct store *s, struct hold_plan *plan, struct stock *k, struct ip_prefix at)
 {
+    /* An old node may stay out for ever, and the servers need spare addresses meanwhile. The loans
+     * of one that has returned end within an hour. */
+    const enum old_claim worst = lineage_has_former_out(s) ? OLD_CLAIM_OF_CLIENT : OLD_CLAIM_NONE;
     struct hold_row row;
 
     /* The former hold of its last client would keep it from being recalled. */
     if (hold_row_find(s, at, &row) &&
         (hold_was_returned(hold_row_period(&row)) ||
-         hold_old_claim(hold_row_period(&row), plan->claims_since) == OLD_CLAIM_OF_ANYBODY ||
+         hold_old_claim(hold_row_period(&row), plan->claims_since, false) > worst ||
          (hold_row_has_client(&row) &&
           instant_before(plan->now, hold_row_facts(s, &row, plan->now, plan->now).former_end)))) {
         return;

@@ -39,7 +39,13 @@ bool recalled_has(const struct recalled *r, struct ip_prefix at, struct instant 
 /* ---- The search */
 
 /* What speaks against an address, as in the allocators. A higher bit weighs more. */
-enum { OF_PEER = 1, OF_PAST_CLIENT = 2, OF_OLD_SPARE = 4, OF_OPEN_POOL = 8, OF_NOTHING = 16 };
+enum {
+    OF_PEER = 1,
+    OF_PAST_CLIENT = 2,
+    OF_OLD_CLAIM = 4, /* times the claim */
+    OF_OPEN_POOL = OF_OLD_CLAIM * OLD_CLAIMS,
+    OF_NOTHING = 2 * OF_OPEN_POOL,
+};
 
 struct choice {
     unsigned drawbacks;
@@ -60,10 +66,9 @@ static bool is_wished(const struct recall_wish *w, const struct hold_pool *p)
 
 static unsigned drawbacks_of_row(const struct hold_row *row, struct instant claims_since)
 {
-    const enum old_claim claim = hold_old_claim(hold_row_period(row), claims_since);
+    const enum old_claim claim = hold_old_claim(hold_row_period(row), claims_since, false);
 
-    return (hold_row_has_client(row) ? OF_PAST_CLIENT : 0) |
-           (claim == OLD_CLAIM_OF_ANYBODY ? OF_OLD_SPARE : 0);
+    return (hold_row_has_client(row) ? OF_PAST_CLIENT : 0) | OF_OLD_CLAIM * claim;
 }
 
 static unsigned drawbacks_at(

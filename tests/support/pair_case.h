@@ -42,7 +42,12 @@ static inline struct voucher voucher_of(const void *data, uint32_t number)
 /* One round of the leader. Returns the number of its items. */
 static inline unsigned tend(enum vouching vouching)
 {
-    struct hold_plan plan = { .wants_spares = true, .voucher_of = voucher_of, .data = &vouching };
+    struct hold_plan plan = {
+        .wants_spares = node.view.n > 1,
+        .claims_since = node.view.claims_since,
+        .voucher_of = voucher_of,
+        .data = &vouching,
+    };
     struct command c = { .origin = 1, .kind = COMMAND_TEND_HOLDS };
 
     one_node_wait(&node, 10);

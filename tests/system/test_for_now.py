@@ -166,6 +166,9 @@ def test_the_other_node_was_only_cut_off():
         assert wait_for(lambda: all(raised(node) == [("clients-may-collide", 1)] for node in (first, second)), 2 * PATIENCE_S)
         assert "has served 1 client after a recovery" in " ".join(second.ctl("status", check=False).split())
         assert wait_for(lambda: "clients=1 minutes=60" in second.ctl("events", "--type", "served-after-recovery"))
+        first.stop()
+        first.start()
+        assert wait_for(lambda: raised(first) == [("clients-may-collide", 1)], 2 * PATIENCE_S), "it outlasts a restart"
         assert have_stock(lab, 1), "but not with the address that the far client has"
         assert all(one.rebind().yiaddr == one.address for one in guests) and is_recorded(first, guests)
         wire.skip(3600)

@@ -8,6 +8,7 @@
 #include "server/dhcp/policy/v4/in_hold.h"
 #include "server/dhcp/policy/v4/pick.h"
 #include "storage/lease/hand_over.h"
+#include "storage/lease/hold.h"
 #include "storage/lease/limit.h"
 
 enum { ROWS_OF_CLIENT_MAX = 16 }; /* bounds the search; a client may have many old leases */
@@ -350,6 +351,15 @@ static bool is_promised(const struct decide_facts *f, const struct address_statu
            !doubt_is_renewal(f) && pick_is_kept(f, s->address, KEPT_BY_NEW_OFFER);
 }
 
+/* Returns whether the allocator would pass over the free address that the client names, because a
+ * node of a replaced cluster may give it to another client. */
+static bool is_wanted_by_old_node(const struct decide_facts *f, const struct address_status *s)
+{
+    return s->has_row && !lease_is_held(&s->row, f->now) && !s->is_reserved_for_client &&
+           !ip4_equal(f->offered, s->address) &&
+           hold_old_claim(&s->row.period, f->claims_since, s->is_clients) != OLD_CLAIM_NONE;
+}
+
 /* DHCPREQUEST in INIT-REBOOT state (RFC 2131 4.3.2). */
 static struct decision init_reboot(const struct decide_facts *f, struct grant *ret_grant)
 {
@@ -365,7 +375,10 @@ static struct decision init_reboot(const struct decide_facts *f, struct grant *r
     if (is_promised(f, &s)) {
         return nak(REASON_LEASED_TO_OTHER);
     }
-    return has_claim(f, &s) ? bind(f, &s, ret_grant) : unknown(f);
+    if (!has_claim(f, &s)) {
+        return unknown(f);
+    }
+    return is_wanted_by_old_node(f, &s) ? nak(REASON_LEFT_TO_OLD_NODE) : bind(f, &s, ret_grant);
 }
 
 /* Returns whether @reason is a change of settings or reservations, rather than another holder. */
@@ -451,6 +464,10 @@ static struct decision renew(const struct decide_facts *f, struct grant *ret_gra
     }
     if (is_promised(f, &s)) {
         return nak(REASON_LEASED_TO_OTHER);
+    }
+    /* A client that renews what it never had here has got that from the old node, and keeps it. */
+    if (s.is_clients && is_wanted_by_old_node(f, &s)) {
+        return nak(REASON_LEFT_TO_OLD_NODE);
     }
     return has_claim(f, &s) ? bind(f, &s, ret_grant) : adopt(f, &s, ret_grant);
 }

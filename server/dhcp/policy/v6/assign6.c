@@ -377,8 +377,8 @@ static struct choice6_request request_for(
         .hint = ia_of(g)->length_hint,
         .may_move = !class_set_is_empty(&a->classes) && !assign6_is_renewal(g) && !g->f->lacks_room,
         .is_just_restored = g->f->is_just_restored,
-        .claims_since = assign6_is_renewal(g) ? (struct instant){ 0 }
-          : g->f->claims_since,
+        .is_renewal = assign6_is_renewal(g),
+        .claims_since = g->f->claims_since,
         .is_kept = is_kept,
         .may_take_over = may_take_over,
         .data = g,
@@ -472,6 +472,18 @@ static bool may_adopt(const struct assignment6 *g)
            (g->f->is_in_doubt || (g->f->given_up_at.ms < 0 && !assign6_has_record(g)));
 }
 
+static bool is_wanted_by_old_node(const struct assignment6 *g, struct prefix6 p)
+{
+    const struct choice6_request renewal = {
+        .ia.client = &g->f->requester->client,
+        .wanted = p,
+        .is_renewal = true,
+        .claims_since = g->f->claims_since,
+    };
+
+    return lease6_old_claim(&g->f->context, &renewal, p) != OLD_CLAIM_NONE;
+}
+
 /* Selects @p if the client renews it, and it is free in one of its pools. */
 static bool adopts(const struct assignment6 *g, struct prefix6 p, struct choice6 *ret_choice)
 {
@@ -481,7 +493,7 @@ static bool adopts(const struct assignment6 *g, struct prefix6 p, struct choice6
         (lease6_kind_of(p) == LEASE6_ADDRESS) != (ia_of(g)->kind == IA_ADDRESSES) ||
         plan6_gives(g->plan, p) || assign6_is_kept(g, p) || check_bind(g, p, &v) != OUTCOME_DONE ||
         v.is_own || !v.in_pool || v.location.network != g->f->requester->network ||
-        !assign6_admits(g, &v.location)) {
+        !assign6_admits(g, &v.location) || is_wanted_by_old_node(g, p)) {
         return false;
     }
     *ret_choice = (struct choice6){ .prefix = p, .source = CHOICE6_WANTED, .verdict = v };
