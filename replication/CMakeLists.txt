@@ -23,6 +23,7 @@ add_library(replication STATIC
   leadership.c
   least_room.c
   database_limit.c
+  birth_file.c
   loans_file.c
   membership.c
   named_dirs.c

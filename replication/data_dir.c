@@ -41,7 +41,7 @@
  *   member again. `next/` has the new files during the switch.
  * - `fenced`: the id of that cluster, on an old node. The node then joins, and never bootstraps.
  * - `collisions`: how many clients the node had served without quorum when it was fenced, and for
- *   how long, for the alert `clients-may-collide`. The next start removes it.
+ *   how long, for the alert `clients-may-collide`. It goes when that time is over.
  * - `events`: those that waited for quorum at the last stop. The next start removes it.
  * - `standing-back`: the rival (PROTOCOL.md) for which the node serves nobody.
  * - `unheard`: the members that have been silent since before the node last began to serve.
@@ -50,6 +50,8 @@
  *   cluster the wait for a crash (PROTOCOL.md); it may be deleted.
  * - `loans`: with `pair-serves-alone`: the run that the next start continues, and the leases that
  *   it gave without quorum. Never restore an older copy.
+ * - `birth`: its own birth time, which tells a copy of the directory; and why the node does not
+ *   serve alone. Without it, a copy goes unnoticed.
  * - `backup`: the result of the last `leasehold snapshot rotate`, for the alert `backup-failed`; it
  *   may be deleted.
  * - `backups/`: the node's own daily backups, and their record `backup`; they may be deleted.

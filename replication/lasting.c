@@ -95,6 +95,56 @@ enum loans_problem replica_loans_problem(const struct replica *r)
     return r->lasting.problem;
 }
 
+/* ---- Signs that the data is old. A power cut gives none, and only the partner can refute one. */
+
+enum suspicion replica_suspicion(const struct replica *r)
+{
+    return r->lasting.suspicion;
+}
+
+bool replica_awaits_operator(const struct replica *r)
+{
+    const enum suspicion s = r->lasting.suspicion;
+
+    return r->vouching.is_lasting && (s == SUSPICION_COPY || s == SUSPICION_FOREIGN);
+}
+
+static void log_suspicion(const struct replica *r)
+{
+    if (replica_awaits_operator(r)) {
+        log_warning(
+            "old-data",
+            "node=%u reason=\"%s\" next=\"it serves when it has reached the other node; if that is "
+            "lost, see leasehold status\"",
+            r->config.node,
+            r->lasting.suspicion == SUSPICION_COPY
+                ? "its data directory is a copy"
+                : "a node of another cluster has answered at the address of the other node");
+    }
+}
+
+/* A node that has had quorum since its start goes on, so that no host can stop it by taking over an
+ * address. */
+void replica_found_foreign(struct replica *r, uint32_t node)
+{
+    const int i = status_index_of(&r->status, node);
+    const enum suspicion s = r->lasting.suspicion;
+
+    if (r->vouching.is_lasting && !r->clock.has_own && i >= 0 &&
+        r->status.members[i].role == MEMBER_VOTER && (s == SUSPICION_NONE || s == SUSPICION_COPY)) {
+        r->lasting.suspicion = SUSPICION_FOREIGN;
+        log_suspicion(r);
+    }
+}
+
+/* The word on a copy does not cover a foreign node that comes later. */
+void replica_overrule_suspicion(struct replica *r)
+{
+    require(replica_awaits_operator(r));
+    r->lasting.suspicion =
+        r->lasting.suspicion == SUSPICION_COPY ? SUSPICION_NONE : SUSPICION_OVERRULED;
+}
+
 /* ---- The start */
 
 int lasting_init(struct replica *r)
@@ -103,6 +153,7 @@ int lasting_init(struct replica *r)
     struct lasting *l = &r->lasting;
 
     r->config.loans.loans = bytes_of(NULL, 0);
+    l->suspicion = r->config.suspicion;
     l->retry_at = INSTANT_NEVER;
     l->asking_since = l->wanted_at = replica_now(r);
     if (file.run == 0) {
@@ -132,6 +183,7 @@ void lasting_start(struct replica *r)
 {
     if (r->vouching.is_lasting) {
         proven_apply(r);
+        log_suspicion(r);
     } else if (
         !r->config.rejoins && /* or it is the log that was lost */
         (r->config.loans.is_damaged || store_run(r->store, r->config.node).is_lasting)) {
@@ -196,7 +248,7 @@ bool lasting_has_asked(const struct replica *r)
 bool replica_asks_partner(const struct replica *r)
 {
     return r->is_started && r->vouching.is_lasting && vouching_is_signed_on(r) &&
-           !r->lasting.has_asked && !r->clock.has_own;
+           !r->lasting.has_asked && !r->clock.has_own && !replica_awaits_operator(r);
 }
 
 /* ---- From a plain run to a lasting one, and back */
@@ -271,6 +323,9 @@ void lasting_tick(struct replica *r, struct instant now)
         replica_has_majority(r) && replica_is_caught_up(r) && replica_is_named(r);
 
     ask_partner(r, now);
+    if (is_current && !is_void(r)) { /* else a start would still find the old file of loans */
+        l->suspicion = SUSPICION_NONE;
+    }
     if (!is_current || is_wanted(r)) {
         l->wanted_at = now;
     }

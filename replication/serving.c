@@ -47,9 +47,9 @@ static bool is_losing_quorum(const struct replica *r)
 
 static bool may_lend(const struct replica *r)
 {
-    return r->vouching.is_lasting
-               ? (r->clock.has_own || lasting_has_asked(r)) && disk_watch_lets_serve(r)
-               : r->clock.has_own;
+    return r->vouching.is_lasting ? (r->clock.has_own || lasting_has_asked(r)) &&
+                                        !replica_awaits_operator(r) && disk_watch_lets_serve(r)
+                                  : r->clock.has_own;
 }
 
 static void describe_self(const struct replica *r, struct serving_view *ret_view)

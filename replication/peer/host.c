@@ -278,6 +278,11 @@ static void refused(void *data, uint32_t node, const struct peer_refusal *refusa
     h->ops.fatal(h->ops.data, host_not_admitted);
 }
 
+static void foreign(void *data, uint32_t node)
+{
+    replica_found_foreign(((struct host *)data)->replica, node);
+}
+
 static struct fence fence(void *data)
 {
     return replica_fence(((struct host *)data)->replica);
@@ -595,6 +600,7 @@ static int open_identity(struct host *h)
     h->config.replica.incarnation = h->identity.incarnation;
     h->config.replica.boot_id = h->identity.boot_id;
     h->config.replica.stopped = stopped_file_read(h->config.dir, h->identity.incarnation);
+    h->config.replica.suspicion = birth_file_read(h->config.dir);
     reached_file_read(h->config.dir, &h->config.replica.reached);
     h->files.reached = h->config.replica.reached;
     places_file_read(h->config.dir, &h->files.addresses);
@@ -760,6 +766,7 @@ static int open_mesh(struct host *h)
         .other_dir = other_dir,
         .is_snapshot_sound = is_snapshot_sound,
         .refused = refused,
+        .foreign = foreign,
         .fence = fence,
         .fenced = fenced,
         .fatal = host_fatal,

@@ -100,6 +100,8 @@ struct mesh_ops {
     void (*fenced)(void *data, struct rival peer, struct fence_verdict verdict);
     /* Member @node has refused this node, with the reason in @refusal. */
     void (*refused)(void *data, uint32_t node, const struct peer_refusal *refusal);
+    /* A node of another cluster has answered at the address of member @node. May be NULL. */
+    void (*foreign)(void *data, uint32_t node);
     void (*fatal)(void *data, const char *reason); /* ends the process; may be NULL */
 };
 

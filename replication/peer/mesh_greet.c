@@ -21,6 +21,14 @@ static void report_fenced(const struct mesh *m, struct rival peer, struct fence_
     }
 }
 
+/* Any host can dial this node, so only the answer at the member's own address counts. */
+void mesh_report_foreign(const struct mesh *m, const struct link *l, const struct connection *c)
+{
+    if (m->ops.foreign != NULL && c->is_dialler) {
+        m->ops.foreign(m->ops.data, l->node);
+    }
+}
+
 static void send_hello(struct mesh *m, struct connection *c, uint32_t to_node)
 {
     const struct fence fence = own_fence(m);
@@ -209,8 +217,11 @@ static void receive_hello(struct mesh *m, struct connection *c, const struct pee
         return;
     }
     if (r != 0) {
-        const struct peer_refusal refusal = { .reason = bytes_of_text(reason),
-                                              .is_removed = r == HANDSHAKE_REMOVED };
+        const struct peer_refusal refusal = {
+            .reason = bytes_of_text(reason),
+            .is_removed = r == HANDSHAKE_REMOVED,
+            .cluster_id = m->ops.cluster_id(m->ops.data),
+        };
 
         refuse(m, c, h->node, &refusal);
         if (r == HANDSHAKE_OTHER_DIR && m->ops.other_dir != NULL) {
@@ -268,6 +279,7 @@ void mesh_refused(
     struct mesh *m, struct link *l, const struct connection *c, const struct peer_refusal *refusal)
 {
     const struct fence_verdict verdict = fence_read_refusal(refusal);
+    const uint64_t own_id = m->ops.cluster_id(m->ops.data);
 
     mesh_log_refusal(m, l, c, refusal->reason, true);
     l->is_refused = true;
@@ -275,7 +287,11 @@ void mesh_refused(
     l->reverse_dial_at = l->dial_at;
     report_fenced(m, (struct rival){ l->node, refusal->cluster_id }, verdict);
     /* A node of a replaced cluster has no say in this one. */
-    if (!l->is_former && !fence_separates(verdict)) {
-        m->ops.refused(m->ops.data, l->node, refusal);
+    if (l->is_former || fence_separates(verdict)) {
+        return;
     }
+    if (own_id != 0 && refusal->cluster_id != 0 && refusal->cluster_id != own_id) {
+        mesh_report_foreign(m, l, c);
+    }
+    m->ops.refused(m->ops.data, l->node, refusal);
 }

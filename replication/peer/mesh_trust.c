@@ -40,6 +40,9 @@ void mesh_tls_failed(void *data, struct connection *c, int outcome)
     if (l != NULL) {
         l->dial_at = uv_now(m->config.loop) + MESH_REFUSED_RETRY_MS;
     }
+    if (l != NULL && transport_is_foreign(&c->transport)) {
+        mesh_report_foreign(m, l, c);
+    }
     if (l != NULL && transport_is_locked_out(&c->transport)) {
         const struct peer_refusal refusal = { .reason = bytes_of_text(reason), .is_removed = true };
 

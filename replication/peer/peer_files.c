@@ -23,6 +23,11 @@ static bool is_unheard_stale(const struct peer_files *f, const struct replica *r
     return !node_set_equal(&replica_fence_memory(r)->unheard, &f->unheard);
 }
 
+static bool is_birth_stale(const struct peer_files *f, const struct replica *r)
+{
+    return !f->is_birth_fresh || replica_suspicion(r) != f->suspicion;
+}
+
 static bool owes_more(const struct peer_files *f, const struct replica *r)
 {
     return replica_reached(r)->owed.committed != f->reached.owed.committed;
@@ -30,7 +35,7 @@ static bool owes_more(const struct peer_files *f, const struct replica *r)
 
 bool peer_files_are_urgent(const struct peer_files *f, const struct replica *r)
 {
-    return owes_more(f, r) || is_unheard_stale(f, r);
+    return owes_more(f, r) || is_unheard_stale(f, r) || is_birth_stale(f, r);
 }
 
 void peer_files_collect(
@@ -47,6 +52,9 @@ void peer_files_collect(
     collect_addresses(f, mesh);
     f->has_unheard = is_unheard_stale(f, r);
     f->unheard = replica_fence_memory(r)->unheard;
+    f->has_birth = is_birth_stale(f, r);
+    f->is_birth_fresh = true;
+    f->suspicion = replica_suspicion(r);
     f->has_keys = tls != NULL && tls_take_new_keys(tls, &f->keys);
     f->has_reached = owes_more(f, r) || is_due;
     if (f->has_reached) {
@@ -69,6 +77,9 @@ void peer_files_write(const struct peer_files *f, const char *dir)
     }
     if (f->has_unheard) {
         host_fence_write_unheard(dir, &f->unheard);
+    }
+    if (f->has_birth) {
+        birth_file_write(dir, f->suspicion);
     }
     if (f->has_keys) {
         keys_file_write(dir, &f->keys);

@@ -19,6 +19,9 @@ struct peer_files {
     struct tls_keys keys;
     bool has_unheard; /* the worker is to write the file `unheard` */
     struct node_set unheard;
+    bool has_birth;      /* the worker is to write the file `birth` */
+    bool is_birth_fresh; /* this process has done so before */
+    enum suspicion suspicion;
 };
 
 /* Returns whether a change must be saved at once. */

@@ -124,6 +124,9 @@ const char *tls_session_reason(const struct tls_session *s); /* explains the las
 const struct x509_st *tls_session_guest(const struct tls_session *s);
 /* Returns whether a trusted peer has refused this node as one that its roster no longer has. */
 bool tls_session_is_locked_out(const struct tls_session *s);
+/* Returns whether the peer was refused for a key that no member or CA of this cluster has admitted.
+ * A wrong date, a revocation or another node's number does not make it foreign. */
+bool tls_session_is_foreign(const struct tls_session *s);
 
 /* Verifies the peer's certificate again, with the current files and time. Returns 0, ERR_NOMEM or
  * TLS_UNTRUSTED. */

@@ -145,14 +145,25 @@ X509 *tls_certificate_former(const char *cluster, const X509 *renewed, STACK_OF(
     return look_up(&one, cluster, next) == X509_V_OK ? next : NULL;
 }
 
+static bool is_of_other_ca(int error)
+{
+    return error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
+           error == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE ||
+           error == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN ||
+           error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
+}
+
+bool tls_certificate_is_unknown(int error)
+{
+    return is_of_other_ca(error) || error == X509_V_ERR_CERT_UNTRUSTED;
+}
+
 const char *tls_certificate_error(int error)
 {
-    switch (error) {
-    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
-    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+    if (is_of_other_ca(error)) {
         return "no CA that we trust has signed it";
+    }
+    switch (error) {
     case X509_V_ERR_CERT_NOT_YET_VALID:
         return "it is not yet valid; check the clocks of both hosts";
     case X509_V_ERR_UNABLE_TO_GET_CRL:

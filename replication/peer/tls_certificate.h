@@ -35,4 +35,7 @@ X509 *tls_certificate_former(const char *cluster, const X509 *renewed, STACK_OF(
 /* Returns the text of a verification error; our own for those that an operator can fix. */
 const char *tls_certificate_error(int error);
 
+/* Returns whether the X509_V_ERR_* @error says that neither our CA nor a member has admitted it. */
+bool tls_certificate_is_unknown(int error);
+
 #endif

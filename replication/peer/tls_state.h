@@ -40,6 +40,7 @@ struct tls_session {
     bool is_out_of_memory;
     bool is_guest;
     bool is_locked_out;
+    bool is_foreign;
     size_t n_from_guest;
     struct bytes *ciphertext; /* encrypted bytes for SSL_read() */
     uint8_t *output;

@@ -209,6 +209,7 @@ static bool is_expected(struct tls_session *s, const X509 *certificate)
 static void distrust(struct tls_session *s, int error, const X509 *certificate)
 {
     s->is_untrusted = true;
+    s->is_foreign = tls_certificate_is_unknown(error);
     if (error == X509_V_ERR_CERT_HAS_EXPIRED && certificate != NULL &&
         is_clock_doubtful(s->tls, certificate)) {
         (void)snprintf(
@@ -331,6 +332,11 @@ const X509 *tls_session_guest(const struct tls_session *s)
 bool tls_session_is_locked_out(const struct tls_session *s)
 {
     return s->is_locked_out && tls_has_roster(s->tls);
+}
+
+bool tls_session_is_foreign(const struct tls_session *s)
+{
+    return s->is_foreign;
 }
 
 int tls_session_check(struct tls_session *s)

@@ -294,6 +294,11 @@ bool transport_has_expired(const struct transport *t)
     return t->session != NULL && tls_session_has_expired(t->session);
 }
 
+bool transport_is_foreign(const struct transport *t)
+{
+    return t->session != NULL && tls_session_is_foreign(t->session);
+}
+
 bool transport_is_locked_out(const struct transport *t)
 {
     return t->session != NULL && tls_session_is_locked_out(t->session);

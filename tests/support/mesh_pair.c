@@ -78,6 +78,12 @@ static void refused(void *data, uint32_t node, const struct peer_refusal *refusa
     ((struct pair_node *)data)->n_refusals++;
 }
 
+static void foreign(void *data, uint32_t node)
+{
+    (void)node;
+    ((struct pair_node *)data)->n_foreign++;
+}
+
 static void fatal(void *data, const char *reason)
 {
     (void)reason;
@@ -153,6 +159,7 @@ void pair_start(unsigned i, uint64_t boot_id, const struct tls_config *tls)
         .commit_index = commit_index,
         .peer_changed = peer_changed,
         .refused = refused,
+        .foreign = foreign,
         .fatal = fatal,
     };
 

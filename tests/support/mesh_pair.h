@@ -10,7 +10,7 @@
 struct pair_node {
     struct mesh *mesh;
     struct tls *tls; /* NULL: plain TCP */
-    unsigned n_received, n_raft, n_ups, n_downs, n_refusals, n_fatal;
+    unsigned n_received, n_raft, n_ups, n_downs, n_refusals, n_foreign, n_fatal;
     size_t snapshot_size;
     void (*on_raft)(const struct raft_message *m); /* optional */
     uint64_t commit_index;

@@ -256,6 +256,31 @@ TEST(a_run_that_was_rolled_back_neither_lends_nor_vouches_and_counts_as_crashed)
     assert_true(run().ended.until.ms - run().since.ms >= HOUR_MS / 2);
 }
 
+TEST(a_foreign_node_stops_only_a_node_that_has_had_no_quorum_since_its_start)
+{
+    (void)begin_lasting();
+
+    const uint32_t partner = 2 - tested;
+
+    cluster_stop(&cluster, 1 - tested);
+    replica_found_foreign(replica(), partner);
+    assert_true(view().is_signed_on);
+    cluster_stop(&cluster, tested);
+    cluster_start(&cluster, tested);
+    replica()->lasting.has_asked = true;
+    replica_found_foreign(replica(), 3); /* no member */
+    assert_true(view().is_signed_on);
+    replica_found_foreign(replica(), partner);
+    assert_false(view().is_signed_on);
+    replica_overrule_suspicion(replica());
+    replica_found_foreign(replica(), partner);
+    assert_true(view().is_signed_on);
+    cluster_start(&cluster, 1 - tested);
+    cluster_assert_serving(&cluster);
+    cluster_run(&cluster, TICKS_MS);
+    assert_int_equal(replica_suspicion(replica()), SUSPICION_NONE);
+}
+
 /* Or the nodes would give out only what they can lend, and refuse a new client its prefix. */
 TEST(a_leadership_transfer_is_no_loss_of_quorum)
 {
@@ -285,6 +310,7 @@ int main(void)
         CASE(a_run_that_cannot_remove_its_file_stops_lending_and_stays_signed_on),
         CASE(holds_wait_for_the_loans_of_the_run_before),
         CASE(a_run_that_was_rolled_back_neither_lends_nor_vouches_and_counts_as_crashed),
+        CASE(a_foreign_node_stops_only_a_node_that_has_had_no_quorum_since_its_start),
         CASE(a_leadership_transfer_is_no_loss_of_quorum),
     };
 

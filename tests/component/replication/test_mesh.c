@@ -545,6 +545,28 @@ TEST(only_the_refusal_of_a_member_is_reported_and_not_that_of_a_former_one)
     assert_true(pair_run_until(20000, has_reported_refusal));
 }
 
+static bool has_found_foreign(void)
+{
+    return pair_nodes[0].n_foreign > 0;
+}
+
+/* With an offline CA, a restored cluster has the certificates of the old one. */
+TEST(a_refusal_from_another_cluster_shows_a_foreign_node_but_not_one_from_an_empty_node)
+{
+    pair_stop(0);
+    pair_nodes[1].known = 99;
+    pair_start(0, 2, NULL);
+    pair_nodes[0].cluster_id = 77;
+    for (uint64_t id = 0; id <= 77; id += 77) {
+        pair_nodes[1].cluster_id = id;
+        pair_nodes[0].n_refusals = 0;
+        assert_true(pair_run_until(20000, has_reported_refusal));
+        assert_false(has_found_foreign());
+    }
+    pair_nodes[1].cluster_id = 79;
+    assert_true(pair_run_until(20000, has_found_foreign));
+}
+
 TEST(a_peer_that_does_not_read_costs_a_bounded_queue)
 {
     struct peer_message hello = hello_of_node_1(), m = pair_some_status();
@@ -597,6 +619,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(peers_find_each_other_and_talk_in_both_directions),
+        CASE(a_refusal_from_another_cluster_shows_a_foreign_node_but_not_one_from_an_empty_node),
         CASE(a_peer_is_found_where_node_yaml_has_it_when_the_log_has_another_address),
         CASE(a_peer_is_found_by_its_name),
         CASE(a_node_listens_on_an_address_that_its_machine_has_not_got_yet),

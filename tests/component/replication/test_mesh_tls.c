@@ -151,6 +151,7 @@ TEST(a_revoked_peer_is_cut_off_and_does_not_come_back)
     assert_true(is_down());
     assert_true(counters()->refused_certificates >= 2);
     assert_true(mesh_counters(pair_nodes[0].mesh)->refused_by_peers >= 1);
+    assert_int_equal(pair_nodes[0].n_foreign + pair_nodes[1].n_foreign, 0);
 }
 
 TEST(a_peer_under_another_ca_is_refused_at_both_ends)
@@ -163,6 +164,7 @@ TEST(a_peer_under_another_ca_is_refused_at_both_ends)
     assert_int_equal(pair_nodes[0].n_ups, 0);
     assert_true(mesh_counters(pair_nodes[0].mesh)->refused_certificates >= 2);
     assert_true(counters()->refused_by_peers > before);
+    assert_true(pair_nodes[0].n_foreign > 0);
 }
 
 TEST(plain_tcp_and_tls_do_not_meet)

@@ -1,0 +1,33 @@
+#ifndef REPLICATION_BIRTH_FILE_H
+#define REPLICATION_BIRTH_FILE_H
+
+#include <stdbool.h>
+
+/*
+ * The file `birth` in the data directory, which tells a node that its data may be old
+ * (docs/internals/PROTOCOL.md, A pair that serves alone).
+ *
+ * Its one line has the file's own birth time in seconds, or 0 if the file system gives none, and
+ * the node's suspicion. No program can set a birth time, so in a copy the two times differ. Each
+ * start writes a new file, which also shows up a copy from before that start that was written over
+ * the present files.
+ */
+#define BIRTH_FILE_NAME "birth"
+
+/* Why one of a pair that starts alone waits for the operator. The file stores these numbers. */
+enum suspicion {
+    SUSPICION_NONE,
+    SUSPICION_COPY,      /* the data directory is one */
+    SUSPICION_FOREIGN,   /* a node of another cluster has been at its partner's address */
+    SUSPICION_OVERRULED, /* the operator lets it serve beside that */
+    SUSPICIONS,
+};
+
+/* Returns SUSPICION_NONE if the file is missing or damaged, and SUSPICION_COPY only if both times
+ * are known. */
+enum suspicion birth_file_read(const char *dir);
+
+/* Replaces the file, and logs a failure. May run on any thread. */
+void birth_file_write(const char *dir, enum suspicion suspicion);
+
+#endif
