@@ -164,6 +164,7 @@ add_library(store STATIC
   state/recluster.c
   state/replaced.c
   state/restored_spares.c
+  state/unclaimed.c
   state/rows.c
   state/secret_state.c
   state/snapshot.c

@@ -61,6 +61,7 @@ system_test(sites TIMEOUT 900)
 system_test(jobs TIMEOUT 600)
 system_test(for_now TIMEOUT 600)
 system_test(for_now_page TIMEOUT 400)
+system_test(old_data TIMEOUT 400)
 system_test(year TIMEOUT 900)
 system_test(static_leases TIMEOUT 600)
 system_test(named_clients TIMEOUT 600)
@@ -151,7 +152,7 @@ set_tests_properties(system.dashboard system.dashboard_settings system.machines 
   PROPERTIES RESOURCE_LOCK browser1 COST 800)
 set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit
   system.provider system.backup system.reverse_proxy system.two_nodes system.verdict system.setup_page system.join_page
-  system.select system.replace system.year system.static_leases system.for_now_page system.named_clients
+  system.select system.replace system.year system.static_leases system.for_now_page system.named_clients system.old_data
   PROPERTIES RESOURCE_LOCK browser2 COST 800)
 system_test(find)
 system_test(sockets6)

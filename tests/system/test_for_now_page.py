@@ -10,6 +10,7 @@ import time
 
 import faults
 from accessibility import fetch_axe, violations
+from api_socket import get
 from browser import Browser, Keys
 from conftest import name_host, no_crash, usual_lab
 from first_start import PASSWORD
@@ -65,6 +66,8 @@ def go_on_without_it(owner, survivor):
     owner.go("home")
     owner.click("gw-a is off")
     owner.sees("Be sure that gw-a is switched off, and not only cut off", "serves without gw-a", "rejoins by itself")
+    safe, = get(survivor, "/v1/recovery")["safe_clients"]
+    owner.sees(f"{safe['clients']} in lan")
     owner.looks_right("for-now-question")
     assert violations(owner) == []
     owner.click("Yes, it is off")

@@ -314,6 +314,7 @@ REQUESTS = [
     ("GET", "/v1/recovery", None, {}, 200),
     ("POST", "/v1/recovery", {"others_are_off": False}, {}, 400),
     ("POST", "/v1/recovery", {"others_are_off": True}, {}, 409),
+    ("POST", "/v1/serve-anyway", None, {}, 409),
     ("GET", "/v1/settings/address-key", None, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "new"}, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "old"}, {}, 400),

@@ -74,6 +74,8 @@ add_library(admin STATIC
   cluster/receivers.c
   cluster/shared_section.c
   cluster/recovery.c
+  cluster/safe_clients.c
+  cluster/serve_anyway.c
   cluster/roll_call.c
   cluster/sign_in.c
   cluster/sign_in_password.c

@@ -388,6 +388,17 @@ const struct ctl_command ctl_commands[] = {
         .options = OPTIONS(API, OPT(JSON)),
     },
     {
+        .name = "node serve-anyway",
+        .request = REQUEST(serve_anyway),
+        .done = "this node now serves alone",
+        .more = "One of a pair that starts alone serves nobody if its data directory is a copy, or "
+                "if a node of another cluster answers at the other node's address. Run this on that "
+                "node only if no other server has given out addresses since its data was stored, "
+                "or two clients may get one address. If its data is old, restore it as a backup "
+                "instead.",
+        .options = OPTIONS(API, OPT(JSON)),
+    },
+    {
         .name = "node off",
         .arguments = "NODE",
         .request = REQUEST(declare_node_off),

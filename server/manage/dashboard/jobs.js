@@ -6,6 +6,7 @@ import { ask, may, mayChange } from "./ask.js";
 import { at, button, h } from "./dom.js";
 import { nodeName, nodeTitle } from "./nodes.js";
 import { awaitedNodes, off, offBefore } from "./off.js";
+import { hasOldData, serveAnyway } from "./old_data.js";
 import { askToRecover, endRecovery } from "./recovery.js";
 import { state } from "./state.js";
 import { ASKS, act, explain, propose } from "./tell.js";
@@ -182,6 +183,7 @@ const finishUpgrade = {
 /** @type {Record<string, Job>} */
 const JOBS = {
   recover, replace, rejoin, remove, off, "for-now": off, "finish-upgrade": finishUpgrade,
+  "serve-anyway": serveAnyway,
 };
 
 /**
@@ -206,13 +208,14 @@ export function jobFacts() {
 
 /**
  * Returns the buttons of all jobs that the user can do to a node now. While he can confirm that
- * it is off, the graver jobs wait for that.
+ * it is off, the graver jobs wait for that. All would build on this node's data, so a node whose
+ * data may be old has none.
  * @param {number} node
  */
 export function jobButtonsOfNode(node) {
   const isSelf = node === state.status.node;
   return (isSelf ? ["off", "recover"] : ["off", "rejoin", "replace", "remove"])
-    .filter((name) => offBefore({ name, node }) === null)
+    .filter((name) => !hasOldData() && offBefore({ name, node }) === null)
     .map((name) => jobButton(name, isSelf ? 0 : node)).filter(Boolean);
 }
 

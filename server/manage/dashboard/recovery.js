@@ -23,6 +23,7 @@ import { exact, listed, prose, sentence, span } from "./words.js";
  * @property {boolean} ipv6
  * @property {?string} kept
  * @property {boolean} stands_back
+ * @property {?string} risk
  * @property {?Recovery} next
  * @property {?Recovery} last
  *
@@ -115,7 +116,8 @@ export const askToRecover = ({ title, verb, then, says, off, sequel = null }) =>
   };
   // One of two has every change.
   const isWhole = sequel?.isForNow && plan.next?.absent.length === 1 && !plan.raises_level;
-  const all = [...says ?? consequences(plan), ...isWhole ? [] : [lossesOf(plan)], then];
+  const all = [...says ?? consequences(plan), ...isWhole ? [] : [lossesOf(plan)], then,
+    ...plan.risk ? [plan.risk] : []];
   propose({ title, says: all, verb, isGrave: true, act: recover });
 });
 

@@ -11,6 +11,7 @@
 #include "replication/peer/mesh.h"
 #include "replication/rivals.h"
 #include "server/manage/admin/cluster/roll_call.h"
+#include "server/manage/admin/cluster/safe_clients.h"
 #include "server/manage/admin/common/node_hosts.h"
 #include "storage/disk_free.h"
 #include "storage/settings/network6.h"
@@ -192,6 +193,9 @@ static bool has_obstacle(struct call *call, const struct admin_sources *sources)
     if (lacks_cluster(call, sources)) {
         return true;
     }
+    if (replica_awaits_operator(sources->replica)) {
+        return object(call, "the data of this node may be old; leasehold status says what to do");
+    }
     if (replica_alone_ms(sources->replica) < 0) {
         return object(
             call, "this node reaches a majority of its cluster, so there is nothing to recover");
@@ -265,6 +269,7 @@ static bool read_state(struct call *call, const struct admin_sources *sources)
     const struct store *s = sources->store;
     const struct recovery_input *input = call->input;
     const bool is_blocked = has_obstacle(call, sources);
+    json_t *safe = is_blocked ? json_array() : safe_clients_list(sources);
     char kept[PATH_MAX];
 
     if (input->is_wanted && !is_blocked) {
@@ -273,7 +278,7 @@ static bool read_state(struct call *call, const struct admin_sources *sources)
         memcpy(sources->recovery->author, input->author, sizeof input->author);
     }
     call->json = json_pack(
-        "{s:s?, s:b, s:b, s:b, s:b, s:s?, s:b, s:o, s:o}",
+        "{s:s?, s:b, s:b, s:b, s:b, s:s?, s:b, s:o, s:o, s:o, s:o}",
         "obstacle",
         is_blocked ? call->detail : NULL,
         "too_early",
@@ -288,6 +293,10 @@ static bool read_state(struct call *call, const struct admin_sources *sources)
         find_kept(sources, kept) ? strrchr(kept, '/') + 1 : NULL,
         "stands_back",
         replica_stands_back(sources->replica),
+        "safe_clients",
+        safe,
+        "risk",
+        safe_clients_describe(safe),
         "next",
         describe_next(sources),
         "last",

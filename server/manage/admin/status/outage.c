@@ -197,7 +197,8 @@ static bool is_stuck(const struct status *status)
 static bool may_go_on(const struct status *status)
 {
     return status->is_voter && !status->is_witness && !status->lacks_log && !status->fenced &&
-           !status->stands_back && status->settings_version > 0 && advice_lost_voters(status).n > 0;
+           !status->stands_back && status->outage.old_data == NULL &&
+           status->settings_version > 0 && advice_lost_voters(status).n > 0;
 }
 
 void outage_collect(const struct admin_sources *sources, struct arena *arena, struct status *status)
@@ -214,6 +215,10 @@ void outage_collect(const struct admin_sources *sources, struct arena *arena, st
         !(is_stuck(status) && view.is_lasting && !exchanges_may_lend_unsaved(sources->exchanges));
     status->outage.restarted = !view.knows_holds && status->is_voter;
     status->outage.unlimited = status->outage.serves && view.is_lasting;
+    if (replica_awaits_operator(sources->replica)) {
+        status->outage.old_data =
+            replica_suspicion(sources->replica) == SUSPICION_COPY ? "copy" : "foreign";
+    }
     status->outage.may_go_on = may_go_on(status);
     status->outage.asks_partner = replica_asks_partner(sources->replica);
     if (!outage_forecast_step(sources->forecast, sources->store, &view, STEP_SLOTS)) {
@@ -678,6 +683,9 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
     alerts_raise(a, ALERT_IS_NO_MAJORITY);
     if (status->lacks_log) {
         alerts_raise(a, ALERT_IS_LOG_LOST);
+    } else if (status->outage.old_data != NULL) {
+        alerts_set_flag(a, "copy", strcmp(status->outage.old_data, "copy") == 0);
+        alerts_raise(a, ALERT_IS_OLD_DATA);
     } else if (
         status->outage.restarted && !status->outage.serves && !status->outage.asks_partner &&
         status->holds.serve.n > 0 && !status->is_witness && !is_stuck(status)) {

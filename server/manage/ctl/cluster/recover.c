@@ -144,6 +144,9 @@ static void print_plan(const struct ctl_line *line, const json_t *state)
             address == NULL ? "?" : address);
         free(address);
     }
+    if (member_text(state, "risk")[0] != '\0') {
+        table_print_paragraph(member_text(state, "risk"), 0);
+    }
 }
 
 static void print_result(const struct ctl_line *line, const json_t *state)
