@@ -1,6 +1,9 @@
+#include <stdlib.h>
+
 #include "replication/replica_state.h"
 #include "replication/rivals.h"
 #include "storage/state/lineage.h"
+#include "storage/state/served.h"
 
 /*
  * Tracks this node's contact with a majority, for the two sides of `leasehold recover`.
@@ -13,21 +16,24 @@
  *
  * A pause of the process counts as time in which a recovery may have happened, but not as time in
  * which this node has looked for the others.
+ *
+ * Each node also counts the served time (storage/state/served.h) on from that of the log. Members
+ * take the highest count among them, so that the restart of one loses nothing, and the leader
+ * writes it into its entries.
  */
 enum {
     ASK_MS = 2000,     /* a lost SYN or ARP request is repeated after a second */
     STEP_MAX_MS = 250, /* a longer gap between two updates is a pause */
+    DRIFT_MS = 1000,   /* by which the served time of an entry may be wrong */
 };
 
 void contact_init(struct replica *r)
 {
     r->contact = (struct contact){
         .is_asking = r->config.asks_members,
-        .is_just_recovered = r->config.is_just_recovered,
         .started_at = replica_now(r),
         .updated_at = replica_now(r),
         .majority_at = replica_now(r),
-        .serving_since = replica_now(r),
         .alone_ms = -1,
     };
 }
@@ -58,22 +64,6 @@ static bool has_answer(const struct replica *r, struct instant now)
     return are_all_heard && !lineage_has_former_out(r->store);
 }
 
-/* Forgets the unheard members that have reported. With @adds, notes all that have not. */
-static void update_unheard(struct replica *r, bool adds, struct instant now)
-{
-    struct node_set unheard = { .n = 0 };
-
-    for (unsigned i = 0; i < r->status.n; i++) {
-        const struct member *m = &r->status.members[i];
-
-        if (i != r->status.self && m->role != MEMBER_ABSENT && !is_heard(r, i, now) &&
-            (adds || node_set_has(&r->config.fence.unheard, m->node))) {
-            unheard.at[unheard.n++] = m->node;
-        }
-    }
-    r->config.fence.unheard = unheard;
-}
-
 static bool was_away(const struct replica *r, struct instant now)
 {
     return r->config.asks_members && now.ms - r->contact.majority_at.ms >= REPLICA_ALONE_MS;
@@ -92,20 +82,24 @@ void contact_update(struct replica *r, struct instant now)
         c->is_asking = true;
         c->asked_ms = 0;
     }
-    update_unheard(r, false, now);
+    c->served_ms = contact_served_ms(r);
     if (!status_has_majority(&r->status, now)) {
         c->alone_ms = had_majority ? 0 : c->alone_ms + step_ms;
-        c->asked_ms = 0;
+        c->asked_ms = c->incomplete_ms = 0;
         return;
     }
+    c->incomplete_ms = status_count_fresh(&r->status, now) < status_count_voters(&r->status)
+                           ? c->incomplete_ms + step_ms
+                           : 0;
     c->asked_ms += c->is_asking && had_majority && !must_ask ? step_ms : 0;
+    if (had_majority && !c->is_asking && gap_ms <= r->config.peer_timeout_ms &&
+        !rivals_is_outranked(r)) {
+        c->served_ms += gap_ms;
+    }
     c->alone_ms = -1;
     c->majority_at = now;
     if (c->is_asking && (has_answer(r, now) || c->asked_ms >= ASK_MS)) {
         c->is_asking = false;
-        c->serving_since = instant_add_ms(now, c->is_just_recovered ? -FENCE_ESTABLISHED_MS : 0);
-        c->is_just_recovered = false;
-        update_unheard(r, store_cluster_id(r->store) != 0, now);
         r->upkeep.status_due = now;
     }
 }
@@ -115,23 +109,39 @@ bool contact_is_asking(const struct replica *r)
     return r->contact.is_asking || was_away(r, replica_now(r));
 }
 
-uint64_t contact_serving_ms(const struct replica *r)
+int64_t contact_served_ms(const struct replica *r)
 {
-    return contact_is_asking(r) ? 0 : (uint64_t)(replica_now(r).ms - r->contact.serving_since.ms);
+    const int64_t logged_ms = store_served_ms(r->store);
+
+    return r->contact.served_ms > logged_ms ? r->contact.served_ms : logged_ms;
+}
+
+uint64_t contact_served_for_entry(const struct replica *r, struct instant stamp)
+{
+    const int64_t unlogged_ms = contact_served_ms(r) - store_served_ms(r->store);
+    const int64_t drift_ms = stamp.ms - store_cluster_time(r->store).ms - unlogged_ms;
+
+    return store_has(r->store, FEATURE_SERVED_TIME) && llabs(drift_ms) > DRIFT_MS
+               ? (uint64_t)contact_served_ms(r)
+               : 0;
 }
 
 void contact_status_received(struct replica *r, const struct peer_status *s, struct instant now)
 {
+    const struct digest theirs = { s->digest_high, s->digest_low };
+
     contact_update(r, now);
-    if (s->has_majority && !r->contact.is_asking && s->serving_ms > contact_serving_ms(r)) {
-        r->contact.serving_since = instant_add_ms(now, -(int64_t)s->serving_ms);
+    /* A node that joins may also hear another cluster. */
+    if (digest_equal(theirs, store_digest(r->store)) &&
+        (int64_t)s->served_ms > r->contact.served_ms) {
+        r->contact.served_ms = (int64_t)s->served_ms;
     }
 }
 
 enum fence_state contact_state(const struct replica *r)
 {
-    if (r->contact.is_just_recovered || contact_serving_ms(r) >= FENCE_ESTABLISHED_MS) {
-        return FENCE_ESTABLISHED;
+    if (r->contact.alone_ms >= FENCE_REBOOT_MS) {
+        return FENCE_ALONE;
     }
     return contact_is_asking(r) ? FENCE_WAITING : FENCE_SERVING;
 }

@@ -44,7 +44,6 @@
  *   how long, for the alert `clients-may-collide`. It goes when that time is over.
  * - `events`: those that waited for quorum at the last stop. The next start removes it.
  * - `standing-back`: the rival (PROTOCOL.md) for which the node serves nobody.
- * - `unheard`: the members that have been silent since before the node last began to serve.
  * - `start-failed`: the last start has just failed (server/app/failed_start.h); it may be deleted.
  * - `stopped`: after a stop without quorum, how long the node's loans still last, which spares the
  *   cluster the wait for a crash (PROTOCOL.md); it may be deleted.

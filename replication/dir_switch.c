@@ -94,8 +94,7 @@ static bool is_of_cluster(const char *name)
     return strncmp(name, database_name, sizeof database_name - 1) == 0 ||
            strcmp(name, "raft") == 0 || strcmp(name, "identity") == 0 ||
            strcmp(name, "reached") == 0 || strcmp(name, fenced_name) == 0 ||
-           strcmp(name, DIR_STANDING_BACK) == 0 || strcmp(name, DIR_UNHEARD) == 0 ||
-           strcmp(name, LOANS_FILE_NAME) == 0;
+           strcmp(name, DIR_STANDING_BACK) == 0 || strcmp(name, LOANS_FILE_NAME) == 0;
 }
 
 static int move_files(const char *from, const char *to)

@@ -19,7 +19,6 @@
 
 /* Two of the cluster's files (peer/host_fence.h). */
 #define DIR_STANDING_BACK "standing-back"
-#define DIR_UNHEARD       "unheard"
 
 /* Creates an empty directory for the new files, and gives its path. The caller must have the lock
  * of @dir. Returns 0 or ERR_IO. */

@@ -1,11 +1,9 @@
 #include "replication/fence.h"
 
-#include <stdlib.h>
 #include <string.h>
 
+#include "storage/state/served.h"
 #include "storage/store.h"
-
-enum { SAME_TIME_MS = 2000 }; /* the two sides judge at different moments */
 
 bool node_set_has(const struct node_set *s, uint32_t node)
 {
@@ -17,11 +15,6 @@ bool node_set_has(const struct node_set *s, uint32_t node)
     return false;
 }
 
-bool node_set_equal(const struct node_set *a, const struct node_set *b)
-{
-    return a->n == b->n && memcmp(a->at, b->at, a->n * sizeof *a->at) == 0;
-}
-
 /* Returns the entry by which @f has replaced @cluster_id, or NULL. */
 static const struct peer_replaced *find_replaced(const struct fence *f, uint64_t cluster_id)
 {
@@ -31,15 +24,6 @@ static const struct peer_replaced *find_replaced(const struct fence *f, uint64_t
         }
     }
     return NULL;
-}
-
-static void add_replaced(struct fence *f, const struct rival *rival, struct peer_replaced entry)
-{
-    if (entry.cluster_id != 0 && entry.cluster_id != f->cluster_id &&
-        entry.cluster_id != rival->cluster_id && f->n_replaced < RECOVERIES_MAX &&
-        find_replaced(f, entry.cluster_id) == NULL) {
-        f->replaced[f->n_replaced++] = entry;
-    }
 }
 
 static struct node_set removed_from(const struct store *s)
@@ -57,18 +41,31 @@ static struct node_set removed_from(const struct store *s)
     return removed;
 }
 
-struct fence fence_of(const struct store *s, const struct fence_memory *memory)
+struct fence fence_of(const struct store *s, enum fence_state state)
 {
     const struct lineage *l = store_lineage(s);
-    struct fence f = { .cluster_id = store_cluster_id(s), .lineage = l };
+    struct fence f = {
+        .cluster_id = store_cluster_id(s),
+        .state = state,
+        .logged_ms = store_served_ms(s),
+        .served_ms = store_served_ms(s),
+        .n_choices = lineage_count_choices(s),
+        .removed = removed_from(s),
+        .lineage = l,
+    };
 
-    for (const struct lineage_recovery *r = l->recoveries; r < l->recoveries + l->n_recoveries;
-         r++) {
-        add_replaced(&f, &memory->rival, (struct peer_replaced){ r->replaced_id, r->survivor });
+    /* The row of a restore replaces nothing, and a node that stands back fences nobody. */
+    for (unsigned i = 0; i < l->n_recoveries && state != FENCE_STANDS_BACK; i++) {
+        const struct lineage_recovery *r = &l->recoveries[i];
+
+        if (r->number != 0) {
+            f.replaced[f.n_replaced++] = (struct peer_replaced){
+                .cluster_id = r->replaced_id,
+                .survivor = r->survivor,
+                .served_ms = (uint64_t)(r->since.ms - r->idle_ms),
+            };
+        }
     }
-    add_replaced(&f, &memory->rival, (struct peer_replaced){ .cluster_id = memory->left });
-    f.unheard = memory->unheard;
-    f.removed = removed_from(s);
     return f;
 }
 
@@ -79,10 +76,9 @@ void fence_fill_hello(const struct fence *f, struct peer_hello *hello)
     hello->n_replaced = f->n_replaced;
     hello->replaced = f->replaced;
     hello->state = f->state;
-    hello->cluster_time = f->cluster_time;
-    hello->n_voters = f->n_voters;
-    hello->n_unheard = f->unheard.n;
-    memcpy(hello->unheard, f->unheard.at, sizeof hello->unheard);
+    hello->logged_ms = (uint64_t)f->logged_ms;
+    hello->served_ms = (uint64_t)f->served_ms;
+    hello->n_choices = f->n_choices;
     hello->n_removed = f->removed.n;
     memcpy(hello->removed, f->removed.at, sizeof hello->removed);
     hello->n_dismissed = f->dismissed.n;
@@ -96,9 +92,9 @@ static struct fence read_hello(const struct peer_hello *hello)
         .cluster_id = hello->cluster_id,
         .n_replaced = hello->n_replaced,
         .state = hello->state,
-        .cluster_time = hello->cluster_time,
-        .n_voters = hello->n_voters,
-        .unheard.n = hello->n_unheard,
+        .logged_ms = (int64_t)hello->logged_ms,
+        .served_ms = (int64_t)hello->served_ms,
+        .n_choices = hello->n_choices,
         .removed.n = hello->n_removed,
         .dismissed.n = hello->n_dismissed,
     };
@@ -106,71 +102,92 @@ static struct fence read_hello(const struct peer_hello *hello)
     for (unsigned i = 0; i < hello->n_replaced; i++) {
         f.replaced[i] = hello->replaced[i];
     }
-    memcpy(f.unheard.at, hello->unheard, sizeof hello->unheard);
     memcpy(f.removed.at, hello->removed, sizeof hello->removed);
     memcpy(f.dismissed.at, hello->dismissed, sizeof hello->dismissed);
     return f;
 }
 
-/* ---- A cluster and its successor */
+/* ---- The comparison */
 
-static bool is_serving(const struct fence *f)
-{
-    return f->state == FENCE_SERVING || f->state == FENCE_ESTABLISHED;
-}
-
-/* Returns whether @old began to serve while @survivor (0: not known) was silent. */
-static bool began_without(const struct fence *old, uint32_t survivor)
-{
-    return survivor == 0 ? old->unheard.n > 0 : node_set_has(&old->unheard, survivor);
-}
-
-/* Returns whether @old may have served after the recovery from @survivor, which may have been
- * abandoned. A node that stands back waits for an operator in any case. */
-static bool objects(const struct fence *old, uint32_t survivor)
-{
-    return began_without(old, survivor) || is_serving(old) || old->state == FENCE_STANDS_BACK;
-}
-
-/* Returns whether @successor has replaced @old, which has served without a break since before. */
-static bool has_never_stopped(const struct fence *old, const struct fence *successor)
+/* Returns for how long @old has served since the survivor of @successor left it. That is 0 if it
+ * has committed nothing since, or is not replaced by @successor. */
+static int64_t served_apart_ms(const struct fence *old, const struct fence *successor)
 {
     const struct peer_replaced *entry = find_replaced(successor, old->cluster_id);
 
-    return entry != NULL && is_serving(old) && !began_without(old, entry->survivor);
+    return entry != NULL && old->logged_ms > (int64_t)entry->served_ms
+               ? old->served_ms - (int64_t)entry->served_ms
+               : 0;
 }
 
-/* A node that has lost its database does not know its cluster id until it has quorum. */
-static bool has_former_dir(const struct fence *self, const struct peer_hello *h)
+/* Returns whether an operator has gone on with @old, and removed the survivor of @successor. */
+static bool has_removed(const struct fence *old, const struct fence *successor)
 {
-    const struct former_node *f =
-        self->lineage == NULL ? NULL : lineage_node(self->lineage, h->node);
+    const struct peer_replaced *entry = find_replaced(successor, old->cluster_id);
 
-    return h->cluster_id == 0 && f != NULL && f->incarnation != 0 &&
-           (f->incarnation == h->incarnation || peer_hello_replaces(h, f->incarnation));
+    return entry != NULL && node_set_has(&old->removed, entry->survivor);
 }
 
-/* Returns whether an operator has gone on with @old, and removed the survivor of @entry (or NULL)
- * from it. If that is not known, it is the node that passes the fence on. */
-static bool has_removed(
-    const struct fence *old, const struct fence *successor, const struct peer_replaced *entry)
+/* Returns the served time that counts for @f against @rival. The first minutes of a replaced
+ * cluster count twice, so that a reboot does not put it behind a mistaken recovery. */
+static int64_t credit_ms(const struct fence *f, const struct fence *rival)
 {
-    return entry != NULL &&
-           node_set_has(&old->removed, entry->survivor != 0 ? entry->survivor : successor->node);
+    const int64_t apart_ms = served_apart_ms(f, rival);
+
+    return f->served_ms + (apart_ms < FENCE_REBOOT_MS ? apart_ms : FENCE_REBOOT_MS);
 }
 
-/* Returns whether @old must give way to @successor, which has replaced it by @entry (or NULL). */
-static bool gives_way(
-    const struct fence *old, const struct fence *successor, const struct peer_replaced *entry)
+/* Returns whether the cluster of @a goes on beside its rival @b. */
+static bool prevails(const struct fence *a, const struct fence *b)
 {
-    return entry != NULL && !objects(old, entry->survivor) && !has_removed(old, successor, entry);
+    if (a->n_choices != b->n_choices) {
+        return a->n_choices > b->n_choices;
+    }
+    if (has_removed(a, b) || has_removed(b, a)) {
+        return has_removed(a, b);
+    }
+
+    const int64_t lead_ms = credit_ms(a, b) - credit_ms(b, a);
+
+    return lead_ms != 0 ? lead_ms > 0 : a->cluster_id > b->cluster_id;
 }
 
-/* ---- Rivals */
+/* ---- The verdict */
+
+static bool is_replaced(const struct fence *old, const struct fence *successor)
+{
+    return find_replaced(successor, old->cluster_id) != NULL && !has_removed(old, successor);
+}
+
+/* Returns whether the node @old must give up its files to @successor. */
+static bool is_fenced(const struct fence *old, const struct fence *successor)
+{
+    const int64_t apart_ms = served_apart_ms(old, successor);
+
+    if (!is_replaced(old, successor)) {
+        return false;
+    }
+    if (old->state == FENCE_SERVING) {
+        return apart_ms == 0; /* it was paused, and has yet to miss its majority */
+    }
+    /* A cluster that has served for long gets the time to come back from a reboot. */
+    return old->state == FENCE_ALONE || apart_ms < FENCE_REBOOT_MS || !prevails(old, successor);
+}
+
+/* Returns what @f must do, if neither it nor @rival is fenced. */
+static enum fence_order order_beside(const struct fence *f, const struct fence *rival)
+{
+    if (prevails(f, rival)) {
+        return FENCE_GO_ON;
+    }
+    return is_replaced(rival, f) && rival->state != FENCE_SERVING ? FENCE_UNDECIDED
+                                                                  : FENCE_STAND_BACK;
+}
 
 static bool have_common_past(const struct fence *a, const struct fence *b)
 {
-    bool has_common = false;
+    bool has_common =
+        find_replaced(a, b->cluster_id) != NULL || find_replaced(b, a->cluster_id) != NULL;
 
     for (unsigned i = 0; i < b->n_replaced; i++) {
         has_common |= find_replaced(a, b->replaced[i].cluster_id) != NULL;
@@ -178,42 +195,15 @@ static bool have_common_past(const struct fence *a, const struct fence *b)
     return has_common;
 }
 
-/* Returns how far the data of @f has come. A successor has a head start on the cluster that it has
- * replaced, so that the minutes by which the hosts boot earlier or later do not decide. */
-static int64_t progress_ms(const struct fence *f, const struct fence *rival)
+/* A node that has lost its log does not know its cluster id. */
+static bool has_former_dir(const struct fence *self, const struct peer_hello *h)
 {
-    return f->cluster_time.ms +
-           (find_replaced(f, rival->cluster_id) != NULL ? FENCE_ESTABLISHED_MS : 0);
-}
+    const struct former_node *f = self->n_replaced == 0 || self->lineage == NULL
+                                      ? NULL
+                                      : lineage_node(self->lineage, h->node);
 
-/*
- * Returns whether @a may go on beside its rival @b. @counts_voters is false if one is the old
- * cluster, and no operator has chosen it by removing the survivor.
- */
-static bool prevails(const struct fence *a, const struct fence *b, bool counts_voters)
-{
-    if (has_never_stopped(a, b) != has_never_stopped(b, a)) {
-        return has_never_stopped(a, b);
-    }
-    if ((a->state == FENCE_ESTABLISHED) != (b->state == FENCE_ESTABLISHED)) {
-        return a->state == FENCE_ESTABLISHED;
-    }
-    if (counts_voters && a->n_voters != b->n_voters) {
-        return a->n_voters > b->n_voters;
-    }
-
-    const int64_t lead_ms = progress_ms(a, b) - progress_ms(b, a);
-
-    return llabs(lead_ms) > SAME_TIME_MS ? lead_ms > 0 : a->cluster_id > b->cluster_id;
-}
-
-static struct fence_verdict judge_rivals(
-    const struct fence *self, const struct fence *peer, bool counts_voters)
-{
-    return (struct fence_verdict){
-        .self = prevails(self, peer, counts_voters) ? FENCE_GO_ON : FENCE_STAND_BACK,
-        .peer = prevails(peer, self, counts_voters) ? FENCE_GO_ON : FENCE_STAND_BACK,
-    };
+    return h->cluster_id == 0 && f != NULL && f->incarnation != 0 &&
+           (f->incarnation == h->incarnation || peer_hello_replaces(h, f->incarnation));
 }
 
 /* A node that stands back connects to nobody, and makes no other stand back. */
@@ -225,33 +215,26 @@ static enum fence_order keep_standing(const struct fence *f, const struct fence 
     return node_set_has(&other->dismissed, f->node) ? FENCE_DISMISSED : FENCE_STAND_BACK;
 }
 
-/* ---- The verdict */
-
 struct fence_verdict fence_judge(const struct fence *self, const struct peer_hello *hello)
 {
-    static const struct peer_replaced by_directory = { .survivor = 0 };
     const struct fence peer = read_hello(hello);
-    const struct peer_replaced *of_self = find_replaced(&peer, self->cluster_id);
-    const struct peer_replaced *of_peer =
-        has_former_dir(self, hello) ? &by_directory : find_replaced(self, peer.cluster_id);
     const struct fence_verdict standing = { keep_standing(self, &peer),
                                             keep_standing(&peer, self) };
 
-    if (of_self == NULL && gives_way(&peer, self, of_peer)) {
-        return (struct fence_verdict){ standing.self, FENCE_REPLACED };
-    }
-    if (of_peer == NULL && gives_way(self, &peer, of_self)) {
-        return (struct fence_verdict){ FENCE_REPLACED, standing.peer };
-    }
-    if (fence_separates(standing) || self->cluster_id == 0 || peer.cluster_id == 0 ||
-        self->cluster_id == peer.cluster_id) {
+    if (fence_separates(standing)) {
         return standing;
     }
-    if (of_self != NULL || of_peer != NULL) {
-        return judge_rivals(
-            self, &peer, has_removed(self, &peer, of_self) || has_removed(&peer, self, of_peer));
+    if (has_former_dir(self, hello) || is_fenced(&peer, self)) {
+        return (struct fence_verdict){ FENCE_GO_ON, FENCE_REPLACED };
     }
-    return have_common_past(self, &peer) ? judge_rivals(self, &peer, true) : standing;
+    if (self->cluster_id == 0 || peer.cluster_id == 0 || self->cluster_id == peer.cluster_id ||
+        !have_common_past(self, &peer)) {
+        return (struct fence_verdict){ FENCE_GO_ON, FENCE_GO_ON };
+    }
+    if (is_fenced(self, &peer)) {
+        return (struct fence_verdict){ FENCE_REPLACED, FENCE_GO_ON };
+    }
+    return (struct fence_verdict){ order_beside(self, &peer), order_beside(&peer, self) };
 }
 
 void fence_fill_refusal(const struct fence *self, struct fence_verdict v, struct peer_refusal *r)

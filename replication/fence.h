@@ -8,22 +8,21 @@
  * past. Pure, and without any wall clock.
  *
  * A recovered cluster names the clusters that it replaces in each Hello, and their nodes give up
- * their files. A fenced node passes that on while it waits to rejoin.
- *
- * Two clusters are rivals if nobody can know which of them the operator wants: both have replaced
- * the same one, or a replaced one has gone on serving. A node of one of them then stands back. It
- * serves nobody, and keeps its files until an operator recovers it or takes it into the other.
+ * their files. But two clusters are rivals if both have replaced the same one, or if a replaced one
+ * has gone on serving. The one that has served longer then goes on, by values that are in the logs
+ * and so the same for all members. A node of the other stands back: it serves nobody, and keeps its
+ * files until an operator recovers it or takes it into the other.
  */
 
-/* Longer than the hosts and switches of a site differ in coming back from a power cut. */
-enum { FENCE_ESTABLISHED_MS = 5 * 60000 };
+/* Longer than a host takes to reboot, and than those of a site differ after a power cut. */
+enum { FENCE_REBOOT_MS = 5 * 60000 };
 
 /* What a node says of itself in its Hello. The numbers are part of the peer protocol. */
 enum fence_state {
     FENCE_WAITING = 1, /* it has started, or has been without a majority (contact.c) */
-    FENCE_SERVING = 2,
-    FENCE_ESTABLISHED = 3, /* its cluster has served for minutes, or ever since its recovery */
+    FENCE_SERVING = 3,
     FENCE_STANDS_BACK = 4,
+    FENCE_ALONE = 5, /* it has waited for FENCE_REBOOT_MS */
 };
 
 struct node_set {
@@ -32,21 +31,11 @@ struct node_set {
 };
 
 bool node_set_has(const struct node_set *s, uint32_t node);
-bool node_set_equal(const struct node_set *a, const struct node_set *b);
 
 /* A node of another cluster. */
 struct rival {
     uint32_t node; /* 0: none */
     uint64_t cluster_id;
-};
-
-/* What a node keeps in its data directory for the fence. */
-struct fence_memory {
-    uint64_t left;      /* the cluster that it was fenced out of; 0: none */
-    struct rival rival; /* it stands back for that one */
-    /* The members that were silent when it began to serve, and have been since. Any of them may
-     * have been recovered before that. */
-    struct node_set unheard;
 };
 
 struct fence {
@@ -55,16 +44,16 @@ struct fence {
     unsigned n_replaced;
     struct peer_replaced replaced[RECOVERIES_MAX];
     enum fence_state state;
-    struct instant cluster_time; /* 0: it has no log */
-    unsigned n_voters;
-    struct node_set unheard;
+    int64_t logged_ms;             /* the served time of its last entry (storage/state/served.h) */
+    int64_t served_ms;             /* the same, with what its cluster has served since */
+    uint64_t n_choices;            /* see lineage_count_choices() */
     struct node_set removed;       /* from its cluster; the last ones, if there are more */
     struct node_set dismissed;     /* they stand back, and an operator has decided against them */
     const struct lineage *lineage; /* borrowed; may be NULL */
 };
 
-/* Describes the past of the node that has the store @s. The caller adds its present state. */
-struct fence fence_of(const struct store *s, const struct fence_memory *memory);
+/* Describes the past of a node in @state that has the store @s. The caller adds the rest. */
+struct fence fence_of(const struct store *s, enum fence_state state);
 
 /* Adds @f to @hello, which borrows from it. */
 void fence_fill_hello(const struct fence *f, struct peer_hello *hello);
@@ -75,6 +64,7 @@ enum fence_order {
     FENCE_REPLACED = 1,   /* move its files aside, and wait to rejoin */
     FENCE_STAND_BACK = 2, /* or go on doing so */
     FENCE_DISMISSED = 3,  /* stop standing back, and follow the other node's cluster */
+    FENCE_UNDECIDED = 4,  /* go on, until the replaced cluster has quorum or is fenced */
 };
 
 struct fence_verdict {

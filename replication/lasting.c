@@ -182,7 +182,6 @@ void lasting_deinit(struct replica *r)
 void lasting_start(struct replica *r)
 {
     if (r->vouching.is_lasting) {
-        proven_apply(r);
         log_suspicion(r);
     } else if (
         !r->config.rejoins && /* or it is the log that was lost */

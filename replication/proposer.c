@@ -218,6 +218,7 @@ static int apply_batch(struct replica *r, struct collecting *c, struct instant s
     struct digest digest = store_digest(r->store);
     struct batch batch = {
         .cluster_time = stamp,
+        .served_ms = contact_served_for_entry(r, stamp),
         .digest_index = store_applied_index(r->store),
         .digest_high = digest.high,
         .digest_low = digest.low,

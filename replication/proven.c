@@ -6,7 +6,8 @@
  *
  * The database is not synced, and libraft knows no commit index until it has a leader. But each
  * batch names the index that its leader had applied. A start applies the log up to there, so a
- * lasting run can rely on having those entries again, without a write of its own.
+ * lasting run can rely on having those entries again, without a write of its own. A node that
+ * has lost its database also shows a rival what its cluster has served (fence.h).
  */
 
 enum { PROOF_MS = 8000 }; /* for other work to bring the entry that proves the last ones */

@@ -5,16 +5,18 @@
 enum {
     HEARD_MS = 5000,      /* a refused node is dialled again every second */
     DISMISSED_MS = 30000, /* for it to hear that, restart, and connect with an empty directory */
+    /* A node that was paused believes in its majority for the peer timeout and REPLICA_ALONE_MS. */
+    CONFIRM_MS = REPLICA_ALONE_MS + 3000,
 };
 
-const struct fence_memory *replica_fence_memory(const struct replica *r)
+struct rival replica_stands_back_for(const struct replica *r)
 {
-    return &r->config.fence;
+    return r->config.rival;
 }
 
 bool replica_stands_back(const struct replica *r)
 {
-    return r->config.fence.rival.node != 0;
+    return r->config.rival.node != 0;
 }
 
 static bool is_heard(const struct replica *r, const struct known_rival *k)
@@ -40,13 +42,11 @@ static int index_of(const struct replica *r, uint32_t node)
 
 struct fence replica_fence(const struct replica *r)
 {
-    struct fence f = fence_of(r->store, &r->config.fence);
+    struct fence f =
+        fence_of(r->store, replica_stands_back(r) ? FENCE_STANDS_BACK : contact_state(r));
 
     f.node = r->config.node;
-    f.n_voters = status_count_voters(&r->status);
-    f.state = replica_stands_back(r) ? FENCE_STANDS_BACK : contact_state(r);
-    /* The estimate also runs while a node waits for a majority, and its data stands still. */
-    f.cluster_time = contact_is_asking(r) ? store_cluster_time(r->store) : replica_cluster_time(r);
+    f.served_ms = contact_served_ms(r);
     for (const struct known_rival *k = r->rivals; k < r->rivals + MEMBERS_MAX; k++) {
         if (is_dismissed(r, k)) {
             f.dismissed.at[f.dismissed.n++] = k->rival.node;
@@ -55,18 +55,39 @@ struct fence replica_fence(const struct replica *r)
     return f;
 }
 
-void replica_met(struct replica *r, struct rival peer, enum fence_order order)
+enum fence_order replica_met(struct replica *r, struct rival peer, struct fence_verdict verdict)
 {
+    const struct instant now = replica_now(r);
     int i = index_of(r, peer.node);
 
     for (int k = 0; k < MEMBERS_MAX && i < 0; k++) {
         i = is_heard(r, &r->rivals[k]) || is_dismissed(r, &r->rivals[k]) ? -1 : k;
     }
-    if (i >= 0) {
-        r->rivals[i].rival = peer;
-        r->rivals[i].stands_back = order == FENCE_STAND_BACK;
-        r->rivals[i].heard_until = instant_add_ms(replica_now(r), HEARD_MS);
+    if (i < 0) {
+        return verdict.self;
     }
+
+    struct known_rival *k = &r->rivals[i];
+
+    if (!k->outranks || !is_heard(r, k)) {
+        k->outranks_since = now;
+    }
+    k->rival = peer;
+    k->stands_back = verdict.peer == FENCE_STAND_BACK;
+    k->outranks = verdict.self == FENCE_STAND_BACK;
+    k->heard_until = instant_add_ms(now, HEARD_MS);
+    return k->outranks && now.ms - k->outranks_since.ms < CONFIRM_MS ? FENCE_UNDECIDED
+                                                                     : verdict.self;
+}
+
+bool rivals_is_outranked(const struct replica *r)
+{
+    for (const struct known_rival *k = r->rivals; k < r->rivals + MEMBERS_MAX; k++) {
+        if (k->outranks && is_heard(r, k)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 unsigned replica_rivals(const struct replica *r, struct rival rivals[MEMBERS_MAX])

@@ -14,14 +14,16 @@
 /* Describes this node for a Hello, and for fence_judge(). */
 struct fence replica_fence(const struct replica *r);
 
-/* Returns what the host must keep for the next start. Only `unheard` ever changes. */
-const struct fence_memory *replica_fence_memory(const struct replica *r);
-
 /* Returns whether this node stands back. It then runs no Raft, and changes none of its data. */
 bool replica_stands_back(const struct replica *r);
+struct rival replica_stands_back_for(const struct replica *r);
 
-/* Records that the fence has told @peer to follow @order. */
-void replica_met(struct replica *r, struct rival peer, enum fence_order order);
+/*
+ * Records the @verdict of a meeting with @peer, and returns the order to carry out now. A node that
+ * is to stand back serves nobody from the first meeting on. But it stands back only when that
+ * verdict has held for some seconds, because the rival may be about to lose its own quorum.
+ */
+enum fence_order replica_met(struct replica *r, struct rival peer, struct fence_verdict verdict);
 
 /* Lists the other nodes that have stood back within the last seconds. Returns how many. */
 unsigned replica_rivals(const struct replica *r, struct rival rivals[MEMBERS_MAX]);

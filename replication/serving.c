@@ -55,7 +55,7 @@ static bool may_lend(const struct replica *r)
 static void describe_self(const struct replica *r, struct serving_view *ret_view)
 {
     const bool is_server = all_are_steady(r) && replica_is_voter(r) && !membership_is_leaving(r) &&
-                           !guard_is_installing(r->guard);
+                           !guard_is_installing(r->guard) && !rivals_is_outranked(r);
 
     ret_view->self = r->config.node;
     ret_view->has_majority = r->membership.is_formed && replica_may_serve(r);

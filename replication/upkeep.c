@@ -34,6 +34,7 @@ enum {
     RECENT_ENTRY_MS = 60000,   /* the age of the last entry, where that matters */
     OLD_ENTRY_MS = 10 * 60000, /* otherwise, for each member */
     OWN_ENTRY_MS = 60 * 60000, /* the age of a node's own last entry, for each member */
+    INCOMPLETE_MS = 1000,      /* after a pause, the status messages come one by one */
     HANDOVER_ELECTIONS = 2,    /* election timeouts that a leader change may take */
 };
 
@@ -77,8 +78,8 @@ static bool is_between_leaders(const struct replica *r)
 
 bool replica_is_caught_up(const struct replica *r)
 {
-    return r->is_started && !contact_is_asking(r) && !guard_is_installing(r->guard) &&
-           (has_caught_up(r) || is_between_leaders(r));
+    return r->is_started && !contact_is_asking(r) && !rivals_is_outranked(r) &&
+           !guard_is_installing(r->guard) && (has_caught_up(r) || is_between_leaders(r));
 }
 
 static bool has_quorum(const struct replica *r)
@@ -112,6 +113,7 @@ static void extend_current(struct replica *r)
 bool replica_may_serve(const struct replica *r)
 {
     return replica_is_voter(r) && has_quorum(r) && r->ops.has_space(r->ops.data) &&
+           !rivals_is_outranked(r) &&
            (r->upkeep.is_last_resort || (replica_is_caught_up(r) && disk_watch_lets_serve(r)));
 }
 
@@ -149,7 +151,7 @@ static void own_status(
         .question = r->confirmations.question,
         .disk_hangs = replica_disk_hangs(r),
         .is_last_resort = r->upkeep.is_last_resort,
-        .serving_ms = contact_serving_ms(r),
+        .served_ms = (uint64_t)contact_served_ms(r),
         .write_ms = guard_disk_write_ms(r->guard),
     };
     pruning_fill_status(r, s);
@@ -425,6 +427,15 @@ static void propose_node(struct replica *r)
     (void)proposer_add(r, &r->upkeep.node, &c, UPKEEP_TIMEOUT_MS);
 }
 
+/* Returns whether the log must show that the cluster goes on without a silent voter, which may be
+ * recovered by mistake (fence.h): once at first, and then every minute. */
+static bool goes_on_without_voter(const struct replica *r, int64_t entry_age_ms)
+{
+    const int64_t ms = r->contact.incomplete_ms;
+
+    return ms >= INCOMPLETE_MS && (entry_age_ms >= ms || entry_age_ms >= RECENT_ENTRY_MS);
+}
+
 /*
  * Returns whether an entry is due only for its timestamp: so that a prefix or a token ends, so that
  * the SQL views keep up with the time, or because the only voter stops. With an old log, its next
@@ -443,7 +454,7 @@ static bool needs_recent_entry(const struct replica *r)
     const int64_t age_ms = now.ms - store_cluster_time(r->store).ms;
 
     return store6_has_due_prefix(r->store, now) || store_has_due_token(r->store, now) ||
-           age_ms >= (int64_t)OLD_ENTRY_MS * t->n ||
+           age_ms >= (int64_t)OLD_ENTRY_MS * t->n || goes_on_without_voter(r, age_ms) ||
            (age_ms >= RECENT_ENTRY_MS && (is_last_entry || store_hides_expiry(r->store)));
 }
 

@@ -146,6 +146,7 @@ add_library(store STATIC
   state/import_times.c
   state/levels.c
   state/lineage.c
+  state/served.c
   state/load.c
   state/longest_hold.c
   state/name_choice.c state/name_lease.c state/name_move.c

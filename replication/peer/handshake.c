@@ -51,6 +51,12 @@ static int check_fence(
             "how to choose one",
             node);
         break;
+    case FENCE_UNDECIDED:
+        (void)refuse(
+            refusal,
+            "a recovery has left two clusters; node %u stands back if the old one gets quorum",
+            node);
+        break;
     case FENCE_DISMISSED:
         (void)refuse(refusal, "node %u has stood back, and is now taken in", node);
         break;

@@ -13,6 +13,7 @@
 #include "base/log.h"
 #include "replication/data_dir.h"
 #include "replication/dir_file.h"
+#include "replication/dir_switch.h"
 #include "replication/guard/guard.h"
 #include "replication/peer/free_space.h"
 #include "replication/peer/host_fence.h"
@@ -291,9 +292,9 @@ static struct fence fence(void *data)
 static void fenced(void *data, struct rival peer, struct fence_verdict verdict)
 {
     struct host *h = data;
+    const enum fence_order order = replica_met(h->replica, peer, verdict);
 
-    host_fence_obey(&h->config, &h->ops, store_cluster_id(h->store), peer, verdict.self);
-    replica_met(h->replica, peer, verdict.peer);
+    host_fence_obey(&h->config, &h->ops, store_cluster_id(h->store), peer, order);
 }
 
 static void other_dir(void *data, const struct peer_hello *hello)
@@ -604,13 +605,12 @@ static int open_identity(struct host *h)
     reached_file_read(h->config.dir, &h->config.replica.reached);
     h->files.reached = h->config.replica.reached;
     places_file_read(h->config.dir, &h->files.addresses);
-    if (host_fence_read(h->config.dir, &h->config.replica.fence)) {
-        h->config.replica.is_just_recovered = false;
+    h->config.replica.rival = host_fence_read_rival(h->config.dir);
+    if (dir_switch_is_fenced(h->config.dir, &(uint64_t){ 0 })) {
         h->config.replica.joins = true;
         /* If it has lost a log since, it had rejoined, and now does so by itself. */
         h->config.replica.is_fenced = h->identity.former == 0;
     }
-    h->files.unheard = h->config.replica.fence.unheard;
     if (h->identity.former != 0) {
         h->config.replica.rejoins = true;
         h->config.replica.joins = h->config.replica.joins || !h->identity.is_formed;

@@ -10,7 +10,7 @@
 #include "replication/dir_file.h"
 #include "replication/dir_switch.h"
 
-/* ---- The files; each line begins with a node id */
+/* ---- The file `standing-back` */
 
 enum { LINE_MAX_SIZE = 32 };
 
@@ -24,22 +24,12 @@ static void parse_rival(void *data, uint32_t node, const char *value)
     }
 }
 
-static void parse_unheard(void *data, uint32_t node, const char *value)
+struct rival host_fence_read_rival(const char *dir)
 {
-    struct node_set *unheard = data;
+    struct rival rival = { .node = 0 };
 
-    (void)value;
-    if (unheard->n < MEMBERS_MAX) {
-        unheard->at[unheard->n++] = node;
-    }
-}
-
-bool host_fence_read(const char *dir, struct fence_memory *ret_memory)
-{
-    *ret_memory = (struct fence_memory){ .left = 0 };
-    dir_read_node_lines(dir, DIR_STANDING_BACK, parse_rival, &ret_memory->rival);
-    dir_read_node_lines(dir, DIR_UNHEARD, parse_unheard, &ret_memory->unheard);
-    return dir_switch_is_fenced(dir, &ret_memory->left);
+    dir_read_node_lines(dir, DIR_STANDING_BACK, parse_rival, &rival);
+    return rival;
 }
 
 static bool has_failed(const char *dir, const char *name)
@@ -59,17 +49,6 @@ static bool remove_file(const char *dir, const char *name)
 
     return (dir_path(dir, name, path) && unlink(path) == 0 && dir_sync(dir) == 0) ||
            has_failed(dir, name);
-}
-
-void host_fence_write_unheard(const char *dir, const struct node_set *unheard)
-{
-    char text[MEMBERS_MAX * LINE_MAX_SIZE] = "";
-    size_t n = 0;
-
-    for (unsigned i = 0; i < unheard->n; i++) {
-        n += (size_t)snprintf(text + n, sizeof text - n, "%u silent\n", unheard->at[i]);
-    }
-    (void)write_file(dir, DIR_UNHEARD, text);
 }
 
 /* ---- The orders; each function returns whether the next start will carry it out */
@@ -103,7 +82,6 @@ static bool stand_back(const struct host_config *c, uint64_t cluster_id, struct 
     return write_file(c->dir, DIR_STANDING_BACK, text);
 }
 
-/* The operator has decided about this node alone, so it passes no fence on. */
 static bool follow(const struct host_config *c, uint64_t cluster_id, struct rival peer)
 {
     log_warning("standing-back-ended", "node=%u peer=%u", c->replica.node, peer.node);
@@ -118,7 +96,7 @@ void host_fence_obey(
     struct rival peer,
     enum fence_order order)
 {
-    const bool stands_back = config->replica.fence.rival.node != 0;
+    const bool stands_back = config->replica.rival.node != 0;
     bool is_stored = false;
 
     if (order == FENCE_REPLACED) {

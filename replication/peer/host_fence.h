@@ -5,14 +5,11 @@
 
 /*
  * The host's side of the fence (replication/fence.h): carries out its orders, and keeps what the
- * next start must know in the files `fenced`, `standing-back` and `unheard`.
+ * next start must know in the files `fenced` and `standing-back`.
  */
 
-/* Reads the three files. Returns whether the node was fenced. */
-bool host_fence_read(const char *dir, struct fence_memory *ret_memory);
-
-/* A failure is logged. It only loses an objection to a later fence. */
-void host_fence_write_unheard(const char *dir, const struct node_set *unheard);
+/* Returns the rival for which the node stands back, if there is one. */
+struct rival host_fence_read_rival(const char *dir);
 
 /*
  * Carries out @order, which comes from a meeting with @peer. If that changes what this node is, it

@@ -2,11 +2,9 @@
 
 #include <string.h>
 
-#include "replication/peer/host_fence.h"
 #include "replication/peer/keys_file.h"
 #include "replication/peer/places_file.h"
 #include "replication/peer/reached_file.h"
-#include "replication/rivals.h"
 #include "storage/store_deferral.h"
 
 static void collect_addresses(struct peer_files *f, const struct mesh *mesh)
@@ -16,11 +14,6 @@ static void collect_addresses(struct peer_files *f, const struct mesh *mesh)
     mesh_peer_addresses(mesh, &now);
     f->has_addresses = memcmp(&now, &f->addresses, sizeof now) != 0;
     f->addresses = now;
-}
-
-static bool is_unheard_stale(const struct peer_files *f, const struct replica *r)
-{
-    return !node_set_equal(&replica_fence_memory(r)->unheard, &f->unheard);
 }
 
 static bool is_birth_stale(const struct peer_files *f, const struct replica *r)
@@ -35,7 +28,7 @@ static bool owes_more(const struct peer_files *f, const struct replica *r)
 
 bool peer_files_are_urgent(const struct peer_files *f, const struct replica *r)
 {
-    return owes_more(f, r) || is_unheard_stale(f, r) || is_birth_stale(f, r);
+    return owes_more(f, r) || is_birth_stale(f, r);
 }
 
 void peer_files_collect(
@@ -50,8 +43,6 @@ void peer_files_collect(
     bool is_due = f->is_reached_stale && at - f->reached_at >= REACHED_KEEP_MS;
 
     collect_addresses(f, mesh);
-    f->has_unheard = is_unheard_stale(f, r);
-    f->unheard = replica_fence_memory(r)->unheard;
     f->has_birth = is_birth_stale(f, r);
     f->is_birth_fresh = true;
     f->suspicion = replica_suspicion(r);
@@ -74,9 +65,6 @@ void peer_files_write(const struct peer_files *f, const char *dir)
     }
     if (f->has_addresses) {
         places_file_write(dir, &f->addresses);
-    }
-    if (f->has_unheard) {
-        host_fence_write_unheard(dir, &f->unheard);
     }
     if (f->has_birth) {
         birth_file_write(dir, f->suspicion);

@@ -17,8 +17,6 @@ struct peer_files {
     struct mesh_addresses addresses;
     bool has_keys; /* the worker is to write the file `keys` */
     struct tls_keys keys;
-    bool has_unheard; /* the worker is to write the file `unheard` */
-    struct node_set unheard;
     bool has_birth;      /* the worker is to write the file `birth` */
     bool is_birth_fresh; /* this process has done so before */
     enum suspicion suspicion;

@@ -496,7 +496,6 @@ static int open_host(struct app *a)
     app_list_members(a, config.replica.members);
     config.replica.asks_members = true;
     config.replica.partner_wait_ms = c->partner_wait_ms;
-    config.replica.is_just_recovered = a->has_switched;
     app_auto_tls_configure(a, &config);
     a->profile.installation = installation_detect();
     exchanges_log_renewals_at(installation_has_short_log() ? LOG_DEBUG : LOG_INFO);

@@ -81,10 +81,7 @@ static void recover(const struct app *a, const struct admin_recovery *request, i
 /* Without links and listeners, as on a witness, no path can answer a client. */
 static void drop_links_if_standing_back(struct node_config *c)
 {
-    struct fence_memory memory;
-
-    (void)host_fence_read(node_text(c->data), &memory);
-    if (memory.rival.node != 0) {
+    if (host_fence_read_rival(node_text(c->data)).node != 0) {
         c->n_links = c->names.n_listen = 0;
         c->links_are_auto = false;
     }

@@ -25,6 +25,7 @@ enum { RECORD_KINDS = RECORD_HISTORY + 1 };
  * cluster may have used the next numbers for events that are lost.
  */
 #define EVENT_SERIES UINT64_C(100000000000)
+#define EVENT_BLOCK  1000 /* series, of which the cluster's id selects one */
 
 struct event_row {
     uint64_t sequence;

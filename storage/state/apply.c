@@ -373,6 +373,9 @@ static int apply_commands(
     r = former_holds_expire(&a);
     r = r == 0 ? apply_prefix_times(&a) : r;
     s->meta.cluster_time = a.now;
+    if (r == 0 && b->served_ms != 0 && a.level >= LEVEL_OF_SERVED_TIME) {
+        r = state_put_served(s, (int64_t)b->served_ms);
+    }
     return r;
 }
 

@@ -72,7 +72,8 @@ static bool has_one_row(const struct image_table *t)
     const enum db_statement q = t->of.select;
 
     return q == STATEMENT_SETTING_SELECT || q == STATEMENT_EVENT_DIGEST_SELECT ||
-           q == STATEMENT_DNS_HEAD_SELECT || q == STATEMENT_IDENTITY_SELECT;
+           q == STATEMENT_DNS_HEAD_SELECT || q == STATEMENT_IDENTITY_SELECT ||
+           q == STATEMENT_IDLE_SELECT;
 }
 
 static bool has_bytes(enum db_type type)

@@ -21,6 +21,15 @@ const struct lineage_recovery *lineage_last(const struct lineage *l)
     return last_row(l)->number == 0 ? NULL : last_row(l);
 }
 
+/* Such a recovery skips a block of event numbers, which every feature level stores. */
+uint64_t lineage_count_choices(const struct store *s)
+{
+    const uint64_t n_blocks = s->events.last / EVENT_SERIES / EVENT_BLOCK;
+    const uint64_t n_recoveries = last_row(&s->lineage)->number;
+
+    return n_blocks > n_recoveries ? n_blocks - n_recoveries : 0;
+}
+
 struct instant lineage_doubt_end(const struct lineage *l)
 {
     return last_row(l)->probes_until;

@@ -21,6 +21,7 @@ struct lineage_recovery {
     struct instant probes_until; /* cluster time by which every lease of the window has ended */
     struct instant window_from, window_until; /* wall time */
     bool is_complete; /* the survivor's run was lasting, and it had every committed entry */
+    int64_t idle_ms;  /* the served time at `since` is so much less (served.h) */
 };
 
 struct former_node {
@@ -42,6 +43,10 @@ const struct lineage *store_lineage(const struct store *s);
 
 /* Returns the latest recovery, or NULL. */
 const struct lineage_recovery *lineage_last(const struct lineage *l);
+
+/* Returns a number that grows whenever an operator recovers a node that is fenced or stands back,
+ * and so chooses its data. It is comparable between clusters with a common past. */
+uint64_t lineage_count_choices(const struct store *s);
 
 /* Returns the cluster time by which all leases that a recovery or restore has lost are over. */
 struct instant lineage_doubt_end(const struct lineage *l);

@@ -34,6 +34,7 @@ int state_clear(struct store *s)
     s->levels = (struct levels){ .since = { 0 } };
     s->wall.n = 0;
     s->lineage.n_recoveries = s->lineage.n_nodes = 0;
+    s->idle = (struct idle_row){ .id = 0 };
     s->setting = (struct digest_setting){ .version = 0 };
     memset(s->versions, 0, sizeof s->versions);
     s->n_nodes = 0;
@@ -302,6 +303,7 @@ static int load_head(struct store *s, struct digest *ret_stored, bool is_whole)
         ROWS(NODE_RUN, state_load_node),
         ROWS(RECOVERY, state_load_recovery),
         ROWS(FORMER_NODE, state_load_former_node),
+        ROWS(IDLE, state_load_idle),
         ROWS(ORIGIN, load_origin),
         ROWS(DNS_HEAD, load_name_head),
         ROWS(DNS_RECORD, is_whole ? load_name : count_name),

@@ -124,13 +124,11 @@ static int record(struct store *s, enum event_kind kind, const char *fields)
  */
 static int begin_series(struct store *s, uint64_t id, unsigned n_blocks)
 {
-    enum { BLOCK = 1000 };
-
-    const uint64_t block = s->events.last / EVENT_SERIES / BLOCK + n_blocks;
+    const uint64_t block = s->events.last / EVENT_SERIES / EVENT_BLOCK + n_blocks;
     char fields[32];
 
     (void)snprintf(fields, sizeof fields, "previous=%llu", (unsigned long long)s->events.last);
-    s->events.last = (block * BLOCK + id / 2 % BLOCK) * EVENT_SERIES; /* an id is odd */
+    s->events.last = (block * EVENT_BLOCK + id / 2 % EVENT_BLOCK) * EVENT_SERIES; /* an id is odd */
     return record(s, EVENT_NUMBERS_SKIPPED, fields);
 }
 
@@ -417,6 +415,7 @@ void recluster_plan(
         .survivor = survivor,
         .since = now,
         .probes_until = instant_add_seconds(now, longest_hold_of_all(s->map)),
+        .idle_ms = s->idle.ms,
         .window_from = from,
         .window_until = instant_max(wall, from), /* a host without a battery starts in the past */
     };
@@ -564,6 +563,7 @@ int recluster_survivor(struct store *s, const struct recluster_survivor *survivo
         window.has_only_loans && run.is_lasting && !lineage_is_just_restored(s);
     r = r == 0 && survivor->alone_ms > 0 ? skip_outage(s, survivor) : r;
     r = r == 0 ? succeed(s, window, &lineage) : r;
+    /* The second block exceeds the rival's event numbers. lineage_count_choices() counts it. */
     r = r == 0 ? begin_series(s, id, survivor->has_rival ? 2 : 1) : r;
     r = r == 0 && survivor->alone_ms > 0 ? record_outage(s, survivor) : r;
     r = r == 0 && survivor->author.n > 0 ? record_request(s, survivor) : r;

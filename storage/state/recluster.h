@@ -58,7 +58,7 @@ struct recluster_survivor {
     struct instant wall;
     struct bytes author; /* who requested it, for the audit log; empty: no event */
     int64_t alone_ms;    /* for how long it has had no quorum; 0: the outage is not recorded */
-    bool has_rival;      /* another recovery has preceded it, whose event numbers it must exceed */
+    bool has_rival;      /* another recovery has preceded it, and the operator chooses this one */
     bool is_for_now;     /* the other members will come back, and are added to the new cluster */
     struct stopped_run stopped;
     uint64_t lasting_run; /* whose loans its next start will know; 0: none */

@@ -20,6 +20,7 @@
 #include "storage/state/recalled.h"
 #include "storage/state/rows.h"
 #include "storage/state/secret_state.h"
+#include "storage/state/served.h"
 #include "storage/state/state6.h"
 #include "storage/state/token_state.h"
 #include "storage/state/wall.h"
@@ -104,6 +105,7 @@ struct store {
     struct levels levels;
     struct wall wall;
     struct lineage lineage;
+    struct idle_row idle;
     struct digest_setting setting;
     struct digest_version versions[SETTINGS_KEPT]; /* indexed by version % SETTINGS_KEPT */
     unsigned n_nodes;
@@ -201,6 +203,10 @@ bool state_remember_wall(struct store *s, const struct wall_period *p); /* false
 
 /* In lineage.c: replaces the whole lineage. Returns 0 or ERR_*. */
 int state_put_lineage(struct store *s, const struct lineage *l);
+
+/* In served.c. Each returns 0 or ERR_*, the first also STATE_DAMAGED. */
+int state_load_idle(struct store *s, enum row_table table);
+int state_put_served(struct store *s, int64_t served_ms); /* as of the present cluster time */
 
 /* Load the current row of @table. Return 0, or a positive value if the row is invalid. */
 int state_load_recovery(struct store *s, enum row_table table);

@@ -121,10 +121,11 @@ void backup_recover(
     struct world *w,
     unsigned number,
     bool is_for_now,
+    unsigned n_choices,
     void (*inspect)(struct world *w, const struct store *s))
 {
     struct node *n = w->nodes[number];
-    const struct recluster_survivor survivor = {
+    struct recluster_survivor survivor = {
         .node = number,
         .incarnation = node_incarnation(n),
         .boot_id = node_life(n),
@@ -141,7 +142,10 @@ void backup_recover(
     /* The old cluster may have other entries and events under these numbers. */
     w->is_replaced[0] = true;
     replay(node_disk(n), t.store);
-    require(recluster_survivor(t.store, &survivor) == 0);
+    survivor.has_rival = n_choices > 0;
+    do {
+        require(recluster_survivor(t.store, &survivor) == 0);
+    } while (lineage_count_choices(t.store) < n_choices);
     w->is_replaced[0] = false;
     build_image(t.store, &t.image, &t.n_image);
     node_restore(n, bytes_of(t.image, t.n_image), NODE_ALONE);
@@ -171,7 +175,7 @@ void backup_replace_partner(struct world *w, unsigned number)
         }
     }
     w->is_retired[partner] = w->is_replaced[partner] = true;
-    backup_recover(w, number, false, inspect_nothing);
+    backup_recover(w, number, false, 0, inspect_nothing);
     node_start(w->nodes[number]);
     members_exchange(w, partner);
 }

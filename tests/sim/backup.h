@@ -24,6 +24,7 @@ void backup_recover(
     struct world *w,
     unsigned number,
     bool is_for_now,
+    unsigned n_choices, /* so often the operator has chosen this node over a rival */
     void (*inspect)(struct world *w, const struct store *s));
 
 /* Ends the partner of node @number in a pair for good, recovers that node, and adds a new one. */

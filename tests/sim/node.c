@@ -118,8 +118,7 @@ static struct replica_config configuration_of(const struct node *n)
         .joins = joins,
         .rejoins = rejoins,
         .asks_members = n->world->has_fences && !is_broken(BREAK_MEMBERS_UNASKED),
-        .is_just_recovered = n->is_just_recovered,
-        .fence = n->dir.fence,
+        .rival = n->dir.rival,
         .is_witness = witness_is(n->number),
         .reached = n->dir.reached,
         .stopped = n->dir.stopped,
@@ -176,7 +175,6 @@ static void begin(void *data)
     struct replica_ops ops = node_replica_ops(n);
     struct exchange_ops exchange_ops = node_exchange_ops(n);
 
-    n->is_just_recovered = false;
     n->order = FENCE_GO_ON;
     memset(n->is_known, 0, sizeof n->is_known);
     for (unsigned i = 0; i < config.n_members; i++) {

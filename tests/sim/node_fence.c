@@ -2,7 +2,6 @@
 #include "replication/rivals.h"
 #include "sim/breaks.h"
 #include "sim/node_parts.h"
-#include "sim/successor.h"
 
 /* Emulates the part of the peer handshake that fences the nodes of a replaced cluster. */
 
@@ -22,7 +21,7 @@ static void restart(struct node *n)
 }
 
 /* Does what the host does: moves the node's files aside, and restarts it. */
-static void leave(struct node *n, uint64_t left)
+static void leave(struct node *n)
 {
     struct world *w = n->world;
 
@@ -33,7 +32,7 @@ static void leave(struct node *n, uint64_t left)
     restart(n);
     if (!is_broken(BREAK_FENCE_FORGOTTEN)) {
         node_lose_disk(n);
-        n->dir.fence = (struct fence_memory){ .left = left };
+        n->dir.rival = (struct rival){ .node = 0 };
         n->dir.reached = (struct reached_all){ 0 };
         n->joins = true;
         w->is_replaced[n->number] = false;
@@ -50,31 +49,30 @@ static void obey(struct world *w, unsigned number, unsigned life)
         return;
     }
     if (n->order == FENCE_REPLACED) {
-        leave(n, store_cluster_id(n->store));
+        leave(n);
     } else if (n->order == FENCE_STAND_BACK) {
-        if (successor_must_prevail(number)) {
+        if (!w->is_replaced[number]) {
             world_fail(w, "node %u has the present data, and stands back", number);
         }
         world_trace(w, "node %u stands back for node %u", number, n->ordered_by.node);
         restart(n);
-        n->dir.fence.rival = n->ordered_by;
+        n->dir.rival = n->ordered_by;
     } else if (n->ordered_by.cluster_id == store_cluster_id(n->store)) {
         world_trace(w, "node %u no longer stands back", number);
         restart(n);
-        n->dir.fence.rival = (struct rival){ .node = 0 };
+        n->dir.rival = (struct rival){ .node = 0 };
     } else {
-        leave(n, 0);
+        leave(n);
     }
 }
 
-/* Has @n follow its @order from a meeting with @peer, which has got @peer_order. */
-static void meet(
-    struct node *n, const struct node *peer, enum fence_order order, enum fence_order peer_order)
+/* Has @n follow the @verdict of a meeting with @peer. */
+static void meet(struct node *n, const struct node *peer, struct fence_verdict verdict)
 {
     const struct rival rival = { peer->number, store_cluster_id(peer->store) };
+    const enum fence_order order = replica_met(n->replica, rival, verdict);
 
-    replica_met(n->replica, rival, peer_order);
-    if (order != FENCE_GO_ON && n->order == FENCE_GO_ON &&
+    if (order != FENCE_GO_ON && order != FENCE_UNDECIDED && n->order == FENCE_GO_ON &&
         !(order == FENCE_STAND_BACK && replica_stands_back(n->replica))) {
         n->order = order;
         n->ordered_by = rival;
@@ -82,14 +80,13 @@ static void meet(
     }
 }
 
-/* Returns what @n says of itself. The planted bug puts the time since it began to serve in place of
- * its cluster time, and magnifies it beyond any head start. */
+/* Returns what @n says of itself. The planted bug has it count only the time since its start. */
 static struct fence fence_of_node(const struct node *n)
 {
     struct fence f = replica_fence(n->replica);
 
     if (is_broken(BREAK_BOOT_DECIDES)) {
-        f.cluster_time.ms = (int64_t)contact_serving_ms(n->replica) * FENCE_ESTABLISHED_MS;
+        f.served_ms = f.logged_ms = INT64_MAX / 4 + n->world->queue.now - n->started_at;
     }
     return f;
 }
@@ -131,10 +128,10 @@ static bool greet(struct node *from, struct node *to)
     const struct fence_verdict verdict = judge(&own, &theirs, &hello);
 
     if (fence_separates(verdict)) {
-        meet(to, from, verdict.self, verdict.peer);
+        meet(to, from, verdict);
     }
     if (fence_separates(verdict) && !to->world->cut[to->number][from->number]) {
-        meet(from, to, verdict.peer, verdict.self);
+        meet(from, to, (struct fence_verdict){ verdict.peer, verdict.self });
     }
     return !fence_separates(verdict) &&
            (own.cluster_id == 0 || theirs.cluster_id == 0 || own.cluster_id == theirs.cluster_id);
@@ -171,7 +168,6 @@ void node_note_cluster(struct node *n)
 {
     const uint64_t id = store_cluster_id(n->store);
 
-    n->dir.fence.unheard = replica_fence_memory(n->replica)->unheard;
     if (n->world->successor_id != 0 && id != 0) {
         n->world->is_replaced[n->number] = id != n->world->successor_id;
     }

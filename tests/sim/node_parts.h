@@ -19,7 +19,7 @@ struct node_loans {
 struct node_dir {
     uint64_t incarnation, former; /* as in replication/identity.h */
     bool is_formed;
-    struct fence_memory fence;
+    struct rival rival;
     struct stopped_run stopped;
     struct node_loans loans, image_loans;
     struct loans_file writing; /* the next contents of `loans` */
@@ -39,7 +39,6 @@ struct node {
     int64_t started_at;
     int64_t stopping_since; /* 0: it is not stopping */
     bool joins;
-    bool is_just_recovered; /* until its next start */
     enum fence_order order; /* that it is about to obey */
     struct rival ordered_by;
     unsigned level; /* the highest feature level that its program supports */

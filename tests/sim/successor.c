@@ -21,14 +21,16 @@ enum {
     WINDOW_MAX_MS = 120000,
     RETURN_MAX_MS = 30000,
     UNREACHED_MAX_MS = 1600, /* from the return of a node until it reaches the survivor */
-    REBOOT_MS = RETURN_MAX_MS + 5000,
+    SETTLE_MS = 12000,       /* from then until it is fenced or stands back */
+    REBOOT_MS = RETURN_MAX_MS + SETTLE_MS,
     APART_MS = 8000,
     ROUND_MS = 60000,    /* from a recovery to the earliest next failure */
     LONGEST_MS = 330000, /* a round, and the time until its lost leases have ended */
     DIAL_MS = 150,
     REJOIN_MS = 1000,
     LEAD_MAX_MS = 20000, /* of the old nodes, when all boot after a power cut */
-    MEETING_MS = 5000,
+    SHORT_WINDOW_MS = 5000,
+    SERVED_MS = 70000, /* by the survivor before that: over twice as long as those two */
 };
 
 static struct world *world; /* NULL: another scenario is running */
@@ -36,10 +38,10 @@ static struct random chance;
 static int64_t last_round_at;
 static unsigned survivor; /* of the current round */
 static bool is_cut_off;   /* the survivor, until its recovery */
-static bool is_meeting;   /* all nodes have booted after a power cut, and no client has asked */
+static unsigned paused;   /* an old node whose clocks stand still; 0: none */
 static bool is_back[SIM_NODES_MAX + 1], is_wanted[SIM_NODES_MAX + 1];
 static unsigned known_holder[CHECK_ADDRESSES]; /* the client, if the survivor knew its lease */
-static unsigned n_recoveries, n_for_now, n_power_cuts, n_rivals, n_lost;
+static unsigned n_recoveries, n_for_now, n_power_cuts, n_rivals, n_paused, n_lost;
 
 static int64_t between(int64_t least, int64_t most)
 {
@@ -56,6 +58,13 @@ static bool needs_long_window(void)
 static bool needs_old_quorum(void)
 {
     return is_broken(BREAK_MEMBERS_UNASKED) || is_broken(BREAK_FENCE_FORGOTTEN);
+}
+
+/* By the seed, so that the course of the other stories does not depend on this choice. */
+static bool loses_power(const struct world *w)
+{
+    return n_recoveries == 0 && (is_broken(BREAK_BOOT_DECIDES) ||
+                                 (w->seed % 4 == 0 && !needs_old_quorum() && !needs_long_window()));
 }
 
 static void start(struct world *w, unsigned number)
@@ -163,6 +172,29 @@ static void come_back(struct world *w, unsigned number, unsigned unused)
     start(w, number);
 }
 
+/* The paused node believes that it has quorum. It reaches only the survivor at first, since it
+ * would serve its clients, and have a real quorum with another old node. */
+static void resume(struct world *w, unsigned number, unsigned unused)
+{
+    world_trace(w, "node %u is resumed", number);
+    reconnect(w, number, survivor);
+    world_after(w, SETTLE_MS, come_back, number, unused);
+    world_after(w, between(1, ROUND_MS - 5000), want, number, 0);
+}
+
+static void restart_member(struct world *w, unsigned number, unsigned unused)
+{
+    (void)unused;
+    if (node_is_alive(w->nodes[number]) && !w->is_replaced[number]) {
+        world_trace(w, "node %u restarts", number);
+        stop(w, number);
+        if (random_chance(&chance, 500)) {
+            node_damage_database(w->nodes[number], NODE_DATABASE_LOST);
+        }
+        start(w, number);
+    }
+}
+
 /* The nodes that were fenced restart where they reach each other, but not the survivor. */
 static void reboot_apart(struct world *w, unsigned a, unsigned b)
 {
@@ -182,7 +214,6 @@ static void end_meeting(struct world *w, unsigned a, unsigned b)
 {
     (void)a;
     (void)b;
-    is_meeting = false;
     for (unsigned i = 1; i <= w->n_nodes; i++) {
         w->lan_cut[i] = false;
         is_wanted[i] = i != survivor;
@@ -200,7 +231,6 @@ static void cut_power(struct world *w, unsigned a, unsigned b)
 {
     world_trace(w, "the site loses power");
     stop(w, survivor);
-    is_meeting = true;
     n_power_cuts++;
     for (unsigned i = 1; i <= w->n_nodes; i++) {
         stop(w, i);
@@ -210,7 +240,7 @@ static void cut_power(struct world *w, unsigned a, unsigned b)
         }
         world_after(w, between(1, i == survivor ? LEAD_MAX_MS : LEAD_MAX_MS / 4), boot, i, 0);
     }
-    world_after(w, LEAD_MAX_MS + MEETING_MS, end_meeting, a, b);
+    world_after(w, LEAD_MAX_MS + SETTLE_MS, end_meeting, a, b);
 }
 
 static void plan_returns(struct world *w, bool is_last)
@@ -220,7 +250,8 @@ static void plan_returns(struct world *w, bool is_last)
     const unsigned per_mille = is_broken(BREAK_LATER_CLOCK_WINS) ? 0 : 750;
 
     for (unsigned i = 1; i <= w->n_nodes; i++) {
-        if (i != survivor && (is_last || needs_old_quorum() || random_chance(&chance, per_mille))) {
+        if (i != survivor && i != paused &&
+            (is_last || needs_old_quorum() || random_chance(&chance, per_mille))) {
             world_after(
                 w, together_ms > 0 ? together_ms : between(1, RETURN_MAX_MS), come_back, i, 0);
             world_after(w, between(1, ROUND_MS - 5000), want, i, 0);
@@ -229,6 +260,7 @@ static void plan_returns(struct world *w, bool is_last)
     if (random_chance(&chance, 400) || is_broken(BREAK_FENCE_FORGOTTEN)) {
         world_after(w, REBOOT_MS, reboot_apart, 0, 0);
     }
+    world_after(w, ROUND_MS - 5000, restart_member, (unsigned)between(1, w->n_nodes), 0);
 }
 
 /* ---- the recovery */
@@ -255,13 +287,12 @@ static void begin_round(struct world *w, unsigned a, unsigned b);
 
 static void recover(struct world *w, unsigned a, unsigned b)
 {
-    const int64_t round_ms = ROUND_MS + between(0, ROUND_MS);
+    const bool cuts_power = loses_power(w);
+    const int64_t round_ms = ROUND_MS + between(0, ROUND_MS) + (cuts_power ? SERVED_MS : 0);
     const bool is_last = w->queue.now + round_ms >= last_round_at;
     const bool was_left_out = w->is_replaced[survivor];
-    /* By the seed, so that the course of the other stories does not depend on these choices. */
+    /* By the seed, so that the course of the other stories does not depend on this choice. */
     const bool is_for_now = (w->seed + n_recoveries) % 2 == 0;
-    const bool cuts_power = n_recoveries == 0 && (is_broken(BREAK_BOOT_DECIDES) ||
-                                                  (w->seed % 4 == 0 && !needs_old_quorum()));
 
     world_trace(w, "the operator recovers node %u", survivor);
     for (unsigned i = 1; i <= w->n_nodes; i++) {
@@ -276,10 +307,10 @@ static void recover(struct world *w, unsigned a, unsigned b)
         w,
         survivor,
         was_left_out && (w->seed % 4 != 0 || is_broken(BREAK_LATER_CLOCK_WINS)) ? -RUN_MS : 0);
-    backup_recover(w, survivor, is_for_now, note_leases);
+    n_rivals += was_left_out;
+    backup_recover(w, survivor, is_for_now, was_left_out ? n_rivals : 0, note_leases);
     machine_set_wall(w, survivor, 0);
-    w->nodes[survivor]->dir.fence = (struct fence_memory){ .left = 0 };
-    w->nodes[survivor]->is_just_recovered = true;
+    w->nodes[survivor]->dir.rival = (struct rival){ .node = 0 };
     start(w, survivor);
     if (!cuts_power && (random_chance(&chance, 400) || needs_long_window())) {
         w->lan_cut[survivor] = true; /* clients then rely on their last ACK */
@@ -290,7 +321,7 @@ static void recover(struct world *w, unsigned a, unsigned b)
     n_for_now += is_for_now;
     is_cut_off = false;
     if (cuts_power) {
-        world_after(w, between(1, LEAD_MAX_MS), cut_power, 0, 0);
+        world_after(w, SERVED_MS + between(1, LEAD_MAX_MS), cut_power, 0, 0);
     } else {
         plan_returns(w, is_last);
     }
@@ -303,6 +334,10 @@ static void recover(struct world *w, unsigned a, unsigned b)
 static void fail_all(struct world *w, unsigned a, unsigned b)
 {
     const bool is_switch = random_chance(&chance, 200);
+    const int64_t recover_ms = 2 * REPLICA_ALONE_MS + between(0, 10000);
+    const unsigned next = survivor % w->n_nodes + 1;
+    const bool pauses = random_chance(&chance, 300) && node_is_alive(w->nodes[next]) &&
+                        !loses_power(w) && !needs_old_quorum();
 
     world_trace(w, "all nodes are %s", is_switch ? "isolated" : "off");
     for (unsigned i = 1; i <= w->n_nodes; i++) {
@@ -313,11 +348,20 @@ static void fail_all(struct world *w, unsigned a, unsigned b)
         isolate(w, i);
         w->lan_cut[i] = true;
         /* A sole voter needs no switch to keep its quorum, so the operator must stop it. */
-        if (!is_switch || i == survivor || (r != NULL && replica_voters(r, voters, &index) == 1)) {
+        if (i == survivor || (r != NULL && replica_voters(r, voters, &index) == 1) ||
+            !(is_switch || (pauses && i == next))) {
             stop(w, i);
         }
     }
-    world_after(w, 2 * REPLICA_ALONE_MS + between(0, 10000), recover, a, b);
+    paused = pauses && node_is_alive(w->nodes[next]) ? next : 0;
+    if (paused != 0) {
+        const int64_t pause_ms = recover_ms + between(1, RETURN_MAX_MS - SETTLE_MS);
+
+        machine_pause(w, paused, pause_ms, MACHINE_STANDS_STILL);
+        world_after(w, pause_ms, resume, paused, 0);
+        n_paused++;
+    }
+    world_after(w, recover_ms, recover, a, b);
 }
 
 static bool can_recover(const struct world *w, unsigned number)
@@ -339,7 +383,6 @@ static void begin_round(struct world *w, unsigned a, unsigned b)
         return;
     }
     world_trace(w, "node %u misses what follows", number);
-    n_rivals += w->is_replaced[number];
     survivor = number;
     is_cut_off = true;
     memset(is_wanted, 0, sizeof is_wanted);
@@ -351,7 +394,8 @@ static void begin_round(struct world *w, unsigned a, unsigned b)
         lan_change_wanted_leases(w->lan, &chance, w->lease_max_s);
     }
 
-    const int64_t window_ms = random_chance(&chance, 200) ? 1 : between(1, WINDOW_MAX_MS);
+    const int64_t most_ms = loses_power(w) ? SHORT_WINDOW_MS : WINDOW_MAX_MS;
+    const int64_t window_ms = random_chance(&chance, 200) ? 1 : between(1, most_ms);
 
     world_after(w, needs_long_window() ? WINDOW_MAX_MS : window_ms, fail_all, a, b);
 }
@@ -379,11 +423,6 @@ void successor_check_entry(const struct store *s)
     }
 }
 
-bool successor_must_prevail(unsigned number)
-{
-    return world != NULL && is_meeting && number == survivor;
-}
-
 bool successor_may_miss_entries(void)
 {
     for (unsigned i = 1; world != NULL && i <= world->n_nodes; i++) {
@@ -398,8 +437,8 @@ void successor_begin(struct world *w)
 {
     world = w;
     chance = random_of(w->seed ^ UINT64_C(0x7375636365737372));
-    survivor = n_recoveries = n_for_now = n_power_cuts = n_rivals = n_lost = 0;
-    is_cut_off = is_meeting = false;
+    survivor = n_recoveries = n_for_now = n_power_cuts = n_rivals = n_paused = n_lost = 0;
+    is_cut_off = false;
     memset(known_holder, 0, sizeof known_holder);
     w->has_fences = true;
     w->detects_no_conflicts = random_chance(&chance, 500);
@@ -427,12 +466,13 @@ void successor_report(void)
     if (world != NULL) {
         (void)printf(
             "seed %llu: %u recoveries, %u for now, %u of a replaced node, %u power cuts, "
-            "%u lost leases in use\n",
+            "%u paused nodes, %u lost leases in use\n",
             (unsigned long long)world->seed,
             n_recoveries,
             n_for_now,
             n_rivals,
             n_power_cuts,
+            n_paused,
             n_lost);
     }
     world = NULL;

@@ -4,6 +4,7 @@ import shutil
 import signal
 import time
 
+import pytest
 from conftest import equal_rows, no_crash, offline_ca_lab
 
 import faults
@@ -15,6 +16,7 @@ from names import NamedClient, network_with_names
 from rawclient import DISCOVER, OFFER
 from rawclient6 import Cable, Client6
 from recovery import is_fenced, kept, recover
+from versions import HIGHEST, OLDER, restart
 
 TWO_ADDRESSES = """\
 networks:
@@ -41,12 +43,16 @@ def make_survivor(node):
     return out
 
 
-def abandon(lab, node, namespace):
-    """Recovers the node, has it give out a lease, and switches it off. Returns the address."""
+def abandon(lab, node, namespace, suspended_s=0):
+    """Recovers the node, has it give out a lease, and switches it off. Returns the address, and sets `served_s`."""
     node.start()
     make_survivor(node)
+    began = time.monotonic()
+    if suspended_s:
+        faults.set_skew(node, suspended_s * 1000)
     address = NamedClient(lab, namespace).get().yiaddr
     node.kill()
+    node.served_s = time.monotonic() - began + 2  # at most
     return address
 
 
@@ -61,12 +67,13 @@ def take_in(lab, member, node):
     assert node.status()["cluster_id"] == member.status()["cluster_id"]
 
 
-def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
+def test_an_abandoned_survivor_stands_back_although_its_clocks_were_later():
     with offline_ca_lab() as lab:
         first, second, third = lab.nodes.values()
         faults.make_skewable(lab, second)
+        faults.make_skipping(lab, first)
         client = begin(lab)
-        abandon(lab, first, client.namespace)
+        abandon(lab, first, client.namespace, suspended_s=5 * 3600)
         faults.set_skew(second, -3600000)
         second.start()
         make_survivor(second)
@@ -76,6 +83,7 @@ def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
         third.start()
         assert wait_for(third.is_ready, 30)
         address = NamedClient(lab, client.namespace).get().yiaddr
+        time.sleep(first.served_s)
 
         first.start()
         assert wait_for(lambda: stands_back(first)), first.log_text()[-2000:]
@@ -117,13 +125,16 @@ def test_of_two_survivors_that_start_together_one_serves_and_the_operator_can_ch
         no_crash(lab)
 
 
-def test_a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery():
+def test_a_majority_that_kept_serving_prevails_over_a_mistaken_recovery_although_one_has_lost_its_database():
     with offline_ca_lab() as lab:
         *others, survivor = lab.nodes.values()
         lab.start(network_with_names())
         with faults.cut_off(lab, survivor):
             make_survivor(survivor)
             assert wait_for(survivor.is_ready)
+            with faults.without_database(lab, others[1]):
+                pass
+            assert wait_for(lambda: all(node.is_ready() for node in others))
             address = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa")).get().yiaddr
         assert wait_for(lambda: stands_back(survivor)), survivor.log_text()[-2000:]
         take_in(lab, others[0], survivor)
@@ -131,19 +142,33 @@ def test_a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery():
         no_crash(lab)
 
 
-def test_an_old_cluster_that_went_on_serving_for_minutes_is_not_fenced():
+@pytest.mark.parametrize("older", [[3], [1, 2]])
+def test_a_rival_with_the_last_version_agrees_who_goes_on(older):
+    with offline_ca_lab() as lab:
+        *others, survivor = lab.nodes.values()
+        for node in lab.nodes.values():
+            node.program, node.environment["OLDER_LEVEL"] = OLDER, str(HIGHEST - 1)
+        lab.start(network_with_names())
+        for number in set(lab.nodes) - set(older):
+            restart(lab, lab.nodes[number], lab.leasehold)
+        with faults.cut_off(lab, survivor):
+            make_survivor(survivor)
+        assert wait_for(lambda: stands_back(survivor)), survivor.log_text()[-2000:]
+        assert all(node.is_ready() for node in others)
+        take_in(lab, others[0], survivor)
+        no_crash(lab)
+
+
+def test_an_old_cluster_that_went_on_serving_is_not_fenced():
     with offline_ca_lab() as lab:
         first, *others = lab.nodes.values()
-        for node in others:
-            faults.make_skipping(lab, node)
         client = begin(lab)
         abandon(lab, first, client.namespace)
         for node in others:
             node.start()
         assert wait_for(lambda: all(node.is_ready() for node in others))
-        for node in others:
-            faults.set_skew(node, 10 * 60000)
         address = NamedClient(lab, client.namespace).get().yiaddr
+        time.sleep(first.served_s)
         with faults.cut_off(lab, first):  # its cable is plugged in late
             others[1].kill()
             first.start()

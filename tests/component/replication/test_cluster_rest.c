@@ -1,3 +1,4 @@
+#include "storage/state/served.h"
 #include "storage/state/wall.h"
 #include "support/cluster.h"
 #include "support/test.h"
@@ -295,6 +296,53 @@ TEST(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute)
     assert_confirmed_within_a_minute(view.since);
 }
 
+TEST(the_served_time_counts_neither_a_suspend_nor_a_wait_for_quorum)
+{
+    const struct command c = cluster_bind(2);
+
+    (void)begin(CLUSTER_N);
+    cluster_stop(&cluster, 1);
+    cluster_stop(&cluster, 2);
+
+    const int64_t idle_ms = store_cluster_time(store()).ms - store_served_ms(store());
+
+    assert_in_range(
+        idle_ms, MINUTE_MS - 2000, MINUTE_MS + PATIENCE_MS); /* begin() has skipped it */
+    for (unsigned i = 0; i < 60; i++) {
+        skipped_ms += 1000;
+        cluster_run(&cluster, HOST_TICK_MS);
+    }
+
+    const int64_t served_ms = store_served_ms(store());
+    const int64_t began_ms = turn_clock_monotonic(&cluster.clock).ms;
+
+    cluster_start(&cluster, 1);
+    cluster_assert_serving(&cluster);
+    assert_int_equal(cluster_propose(&cluster, 0, &c).outcome, OUTCOME_DONE);
+    cluster_assert_equal(&cluster);
+    assert_in_range(
+        store_served_ms(store()) - served_ms,
+        0,
+        turn_clock_monotonic(&cluster.clock).ms - began_ms + PATIENCE_MS);
+}
+
+/* The silent node may be recovered by mistake, and a restart would lose what is not in the log. */
+TEST(two_of_three_nodes_at_rest_log_their_served_time_every_minute)
+{
+    (void)begin(CLUSTER_N);
+    cluster_stop(&cluster, 2);
+    cluster_run(&cluster, 3000);
+    cluster_assert_serving(&cluster);
+
+    const int64_t served_ms = store_served_ms(store());
+
+    for (unsigned i = 0; store_served_ms(store()) - served_ms < MINUTE_MS / 2; i++) {
+        assert_true(i < 400);
+        skipped_ms += 300; /* less than an election timeout */
+        cluster_run(&cluster, HOST_TICK_MS);
+    }
+}
+
 int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_fresh, cluster_done)
@@ -310,6 +358,8 @@ int main(void)
         CASE(the_first_lease_of_three_nodes_after_an_outage_is_dated_right),
         CASE(a_step_of_the_clocks_is_no_outage_if_a_voter_has_run_through_it),
         CASE(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute),
+        CASE(the_served_time_counts_neither_a_suspend_nor_a_wait_for_quorum),
+        CASE(two_of_three_nodes_at_rest_log_their_served_time_every_minute),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -329,17 +329,41 @@ TEST(no_event_number_of_a_replaced_cluster_is_used_again)
     assert_true(series_of(s) != series_of(rival));
     assert_true(series_of(later) > series_of(s) && series_of(later) > series_of(rival));
     assert_int_equal(store_count_events_after(s, store_last_event(old) - 2), 3);
+    assert_int_equal(lineage_count_choices(later), lineage_count_choices(rival) + 1);
 
     const uint64_t before = series_of(s);
 
     assert_int_equal(recluster_survivor(s, &(struct recluster_survivor){ .node = 1 }), 0);
     assert_true(series_of(s) > before);
+    assert_int_equal(lineage_count_choices(s), lineage_count_choices(old));
     assert_int_equal(store_count_events_after(s, store_last_event(old)), 2);
     old = store_free(old);
     restored = store_free(restored);
     s = store_free(s);
     rival = store_free(rival);
     later = store_free(later);
+}
+
+TEST(a_recovery_carries_the_served_time_on_and_notes_where_the_clusters_have_parted)
+{
+    struct store *s = new_store(dir, "one.db");
+
+    assert_int_equal(store_restore(s, whole()), 0);
+
+    const int64_t served_ms = store_cluster_time(s).ms - 5000;
+
+    assert_int_equal(state_begin(s), 0);
+    assert_int_equal(state_put_served(s, served_ms), 0);
+    assert_int_equal(store_commit(s), 0);
+    assert_int_equal(recluster_survivor(s, &(struct recluster_survivor){ .node = 1 }), 0);
+    s = store_free(s);
+    s = new_store(dir, "one.db");
+
+    const struct lineage_recovery *last = lineage_last(store_lineage(s));
+
+    assert_int_equal(store_served_ms(s), served_ms);
+    assert_int_equal(last->since.ms - last->idle_ms, served_ms);
+    s = store_free(s);
 }
 
 TEST(the_gap_between_two_series_of_events_prunes_none)
@@ -390,6 +414,7 @@ int main(void)
         CASE(a_second_recovery_names_the_last_data_directory_that_a_member_had),
         CASE(the_gap_of_a_restore_lasts_from_the_backup_to_the_restore),
         CASE(no_event_number_of_a_replaced_cluster_is_used_again),
+        CASE(a_recovery_carries_the_served_time_on_and_notes_where_the_clusters_have_parted),
         CASE(the_gap_between_two_series_of_events_prunes_none),
         CASE(a_restored_backup_of_a_recovered_cluster_replaces_nothing),
 #undef CASE

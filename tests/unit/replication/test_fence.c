@@ -4,29 +4,24 @@
 /* What two nodes must do whose clusters have a common past. Each verdict is checked from both
  * sides. */
 
-enum { OLD = 11, NEW = 13, RIVAL = 15, OTHER = 17, OLD_DIR = 200, HOUR_MS = 3600000 };
+enum { OLD = 11, NEW = 13, RIVAL = 15, OTHER = 17, OLD_DIR = 200, PARTED_MS = 3600000 };
+
+#define AT_PARTING .state = FENCE_WAITING, .logged_ms = PARTED_MS, .served_ms = PARTED_MS
 
 static const struct lineage lineage = { .n_nodes = 1,
                                         .nodes = { { .node = 2, .incarnation = OLD_DIR } } };
-static const struct fence old = {
-    .node = 2, .cluster_id = OLD, .state = FENCE_WAITING, .n_voters = 3
-};
+static const struct fence old = { .node = 2, .cluster_id = OLD, AT_PARTING };
 static const struct fence successor = { .node = 1,
                                         .cluster_id = NEW,
                                         .n_replaced = 1,
-                                        .replaced = { { OLD, 1 } },
-                                        .state = FENCE_WAITING,
-                                        .n_voters = 1,
-                                        .lineage = &lineage };
+                                        .replaced = { { OLD, 1, PARTED_MS } },
+                                        .lineage = &lineage,
+                                        AT_PARTING };
 static const struct fence rival = { .node = 3,
                                     .cluster_id = RIVAL,
                                     .n_replaced = 1,
-                                    .replaced = { { OLD, 3 } },
-                                    .state = FENCE_WAITING,
-                                    .n_voters = 1 };
-static const struct fence fenced = {
-    .node = 4, .n_replaced = 1, .replaced = { { OLD, 0 } }, .state = FENCE_WAITING
-};
+                                    .replaced = { { OLD, 3, PARTED_MS } },
+                                    AT_PARTING };
 
 static struct fence in_state(struct fence f, enum fence_state state)
 {
@@ -39,32 +34,15 @@ static struct fence serving(struct fence f)
     return in_state(f, FENCE_SERVING);
 }
 
-static struct fence established(struct fence f)
-{
-    return in_state(f, FENCE_ESTABLISHED);
-}
-
 static struct fence standing_back(struct fence f)
 {
     return in_state(f, FENCE_STANDS_BACK);
 }
 
-static struct fence with_voters(struct fence f, unsigned n)
-{
-    f.n_voters = n;
-    return f;
-}
-
-static struct fence without(struct fence f, uint32_t unheard)
-{
-    f.unheard = (struct node_set){ 1, { unheard } };
-    return f;
-}
-
-/* Gives @f a cluster time. */
+/* Has @f serve for so long after the parting. */
 static struct fence after(int64_t minutes, struct fence f)
 {
-    f.cluster_time.ms = HOUR_MS + minutes * 60000;
+    f.logged_ms = f.served_ms = PARTED_MS + minutes * 60000;
     return f;
 }
 
@@ -113,16 +91,7 @@ TEST(the_successor_fences_the_old_cluster_and_no_other)
     expect(old, FENCE_GO_ON, old, FENCE_GO_ON);
 }
 
-TEST(a_fenced_node_passes_the_fence_on_but_stops_no_cluster_that_has_served)
-{
-    expect(fenced, FENCE_GO_ON, old, FENCE_REPLACED);
-    expect(fenced, FENCE_GO_ON, fenced, FENCE_GO_ON);
-    expect(fenced, FENCE_GO_ON, successor, FENCE_GO_ON);
-    expect(established(fenced), FENCE_GO_ON, serving(old), FENCE_GO_ON);
-    expect(fenced, FENCE_GO_ON, without(old, 1), FENCE_GO_ON);
-}
-
-TEST(an_old_node_without_its_database_is_known_by_its_directory)
+TEST(an_old_node_without_its_log_is_known_by_its_directory)
 {
     struct peer_hello hello = { .node = 2, .incarnation = OLD_DIR };
 
@@ -133,15 +102,10 @@ TEST(an_old_node_without_its_database_is_known_by_its_directory)
     assert_int_equal(fence_judge(&successor, &hello).peer, FENCE_REPLACED);
 }
 
-TEST(of_two_recoveries_of_one_cluster_the_one_that_returns_stands_back)
+TEST(of_two_survivors_the_one_that_has_served_longer_goes_on)
 {
-    expect(established(successor), FENCE_GO_ON, with_voters(rival, 2), FENCE_STAND_BACK);
-    expect(established(successor), FENCE_GO_ON, serving(rival), FENCE_STAND_BACK);
-}
-
-TEST(of_two_that_start_together_the_smaller_stands_back)
-{
-    expect(serving(successor), FENCE_STAND_BACK, with_voters(rival, 2), FENCE_GO_ON);
+    expect(after(2, successor), FENCE_GO_ON, after(1, serving(rival)), FENCE_STAND_BACK);
+    expect(after(1, successor), FENCE_STAND_BACK, after(1, rival), FENCE_GO_ON);
 }
 
 TEST(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival)
@@ -149,61 +113,47 @@ TEST(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival)
     struct fence second = successor;
 
     second.cluster_id = OTHER;
-    second.replaced[second.n_replaced++] = (struct peer_replaced){ NEW, 1 };
+    second.replaced[second.n_replaced++] = (struct peer_replaced){ NEW, 1, PARTED_MS };
     expect(second, FENCE_GO_ON, successor, FENCE_REPLACED);
     expect(second, FENCE_GO_ON, old, FENCE_REPLACED);
-    expect(second, FENCE_STAND_BACK, established(rival), FENCE_GO_ON);
+    expect(second, FENCE_STAND_BACK, after(1, rival), FENCE_GO_ON);
 }
 
-TEST(an_old_cluster_that_went_on_without_the_survivor_keeps_its_data)
+TEST(an_old_node_that_was_paused_is_fenced_whatever_it_has_counted_since_its_last_entry)
 {
-    expect(successor, FENCE_STAND_BACK, serving(old), FENCE_GO_ON);
-    expect(successor, FENCE_GO_ON, without(old, 1), FENCE_STAND_BACK);
-    expect(established(successor), FENCE_GO_ON, without(serving(old), 1), FENCE_STAND_BACK);
-    expect(successor, FENCE_GO_ON, without(old, 3), FENCE_REPLACED);
+    struct fence paused = serving(old);
+
+    paused.served_ms += 20 * 60000;
+    expect(after(1, successor), FENCE_GO_ON, paused, FENCE_REPLACED);
 }
 
-TEST(after_a_power_cut_the_present_data_prevails_whoever_boots_first)
+TEST(the_first_five_minutes_of_an_old_cluster_count_twice)
 {
-    const struct fence stale = serving(without(old, 1));
-
-    expect(after(300, successor), FENCE_GO_ON, after(4, stale), FENCE_STAND_BACK);
-    expect(after(1, successor), FENCE_GO_ON, after(4, stale), FENCE_STAND_BACK);
-    expect(after(300, successor), FENCE_GO_ON, after(0, without(old, 1)), FENCE_STAND_BACK);
-    /* The old nodes have served for minutes, or the survivor was abandoned. */
-    expect(after(300, successor), FENCE_STAND_BACK, after(6, established(stale)), FENCE_GO_ON);
-    expect(
-        after(1, serving(successor)), FENCE_STAND_BACK, after(300, without(old, 1)), FENCE_GO_ON);
+    expect(after(3, successor), FENCE_STAND_BACK, after(2, serving(old)), FENCE_GO_ON);
+    expect(after(5, successor), FENCE_GO_ON, after(2, serving(old)), FENCE_STAND_BACK);
+    expect(after(304, successor), FENCE_STAND_BACK, after(300, serving(old)), FENCE_GO_ON);
+    expect(after(306, successor), FENCE_GO_ON, after(300, serving(old)), FENCE_STAND_BACK);
 }
 
-TEST(of_two_survivors_that_start_together_one_goes_on)
+TEST(an_old_node_without_quorum_is_fenced_unless_its_cluster_is_ahead_and_may_be_rebooting)
 {
-    expect(after(2, successor), FENCE_GO_ON, after(1, serving(rival)), FENCE_STAND_BACK);
-    expect(after(1, successor), FENCE_STAND_BACK, after(1, rival), FENCE_GO_ON);
-    expect(after(2, successor), FENCE_STAND_BACK, after(1, with_voters(rival, 2)), FENCE_GO_ON);
+    expect(successor, FENCE_GO_ON, after(4, old), FENCE_REPLACED);
+    expect(after(306, successor), FENCE_GO_ON, after(300, old), FENCE_REPLACED);
+    expect(successor, FENCE_UNDECIDED, after(5, old), FENCE_GO_ON);
+    expect(successor, FENCE_GO_ON, after(5, in_state(old, FENCE_ALONE)), FENCE_REPLACED);
 }
 
-TEST(a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery)
+TEST(what_an_operator_has_decided_outranks_the_time)
 {
-    expect(after(9, established(successor)), FENCE_STAND_BACK, after(9, serving(old)), FENCE_GO_ON);
-    expect(after(9, successor), FENCE_STAND_BACK, after(9, serving(old)), FENCE_GO_ON);
-    expect(after(9, established(successor)), FENCE_GO_ON, after(0, old), FENCE_REPLACED);
-}
+    struct fence live = old, chosen = successor;
 
-TEST(a_removed_node_fences_nobody)
-{
-    struct fence live = old;
-
-    live.removed = (struct node_set){
-        2, { successor.node, fenced.node }
-    };
-    expect(successor, FENCE_STAND_BACK, live, FENCE_GO_ON);
-    expect(serving(successor), FENCE_STAND_BACK, live, FENCE_GO_ON);
-    expect(standing_back(successor), FENCE_STAND_BACK, live, FENCE_GO_ON);
-    expect(established(successor), FENCE_STAND_BACK, established(live), FENCE_GO_ON);
-    expect(established(successor), FENCE_GO_ON, live, FENCE_STAND_BACK);
-    expect(fenced, FENCE_GO_ON, live, FENCE_GO_ON);
+    live.removed = (struct node_set){ 1, { successor.node } };
+    expect(after(300, serving(successor)), FENCE_STAND_BACK, live, FENCE_GO_ON);
     expect(rival, FENCE_GO_ON, live, FENCE_REPLACED);
+    chosen.n_choices = 1;
+    expect(chosen, FENCE_GO_ON, after(300, serving(rival)), FENCE_STAND_BACK);
+    expect(chosen, FENCE_GO_ON, after(300, serving(old)), FENCE_STAND_BACK);
+    expect(chosen, FENCE_GO_ON, live, FENCE_STAND_BACK);
 }
 
 TEST(a_node_stands_back_until_an_operator_dismisses_it)
@@ -212,15 +162,15 @@ TEST(a_node_stands_back_until_an_operator_dismisses_it)
     struct fence member = serving(successor);
 
     expect(standing_back(successor), FENCE_STAND_BACK, rival, FENCE_GO_ON);
-    expect(standing_back(old), FENCE_STAND_BACK, established(successor), FENCE_GO_ON);
+    expect(standing_back(old), FENCE_STAND_BACK, member, FENCE_GO_ON);
     expect(standing_back(successor), FENCE_STAND_BACK, member, FENCE_GO_ON);
-    expect(standing_back(successor), FENCE_STAND_BACK, old, FENCE_REPLACED);
+    expect(standing_back(successor), FENCE_STAND_BACK, old, FENCE_GO_ON);
     decided.dismissed = (struct node_set){ 1, { 2 } };
     expect(standing_back(successor), FENCE_STAND_BACK, decided, FENCE_GO_ON);
     decided.dismissed = member.dismissed = (struct node_set){ 1, { 1 } };
     expect(standing_back(successor), FENCE_DISMISSED, decided, FENCE_GO_ON);
     expect(standing_back(successor), FENCE_DISMISSED, member, FENCE_GO_ON);
-    expect(established(successor), FENCE_GO_ON, decided, FENCE_STAND_BACK);
+    expect(after(1, successor), FENCE_GO_ON, decided, FENCE_STAND_BACK);
 }
 
 int main(void)
@@ -228,16 +178,13 @@ int main(void)
     static const struct CMUnitTest tests[] = {
 #define CASE(name) cmocka_unit_test(name)
         CASE(the_successor_fences_the_old_cluster_and_no_other),
-        CASE(a_fenced_node_passes_the_fence_on_but_stops_no_cluster_that_has_served),
-        CASE(an_old_node_without_its_database_is_known_by_its_directory),
-        CASE(of_two_recoveries_of_one_cluster_the_one_that_returns_stands_back),
-        CASE(of_two_that_start_together_the_smaller_stands_back),
+        CASE(an_old_node_without_its_log_is_known_by_its_directory),
+        CASE(of_two_survivors_the_one_that_has_served_longer_goes_on),
         CASE(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival),
-        CASE(an_old_cluster_that_went_on_without_the_survivor_keeps_its_data),
-        CASE(after_a_power_cut_the_present_data_prevails_whoever_boots_first),
-        CASE(of_two_survivors_that_start_together_one_goes_on),
-        CASE(a_majority_that_has_never_stopped_prevails_over_a_mistaken_recovery),
-        CASE(a_removed_node_fences_nobody),
+        CASE(an_old_node_that_was_paused_is_fenced_whatever_it_has_counted_since_its_last_entry),
+        CASE(the_first_five_minutes_of_an_old_cluster_count_twice),
+        CASE(an_old_node_without_quorum_is_fenced_unless_its_cluster_is_ahead_and_may_be_rebooting),
+        CASE(what_an_operator_has_decided_outranks_the_time),
         CASE(a_node_stands_back_until_an_operator_dismisses_it),
 #undef CASE
     };

@@ -96,7 +96,7 @@ static bool has_better_peer(struct call *call, const struct admin_sources *sourc
     const struct recovery_input *input = call->input;
     struct replica_peer peers[MEMBERS_MAX];
     const unsigned n = replica_peers(sources->replica, peers);
-    const uint32_t rival = replica_fence_memory(sources->replica)->rival.node;
+    const uint32_t rival = replica_stands_back_for(sources->replica).node;
     uint64_t own_index = 0;
     char name[NODE_NAME_MAX];
 

@@ -600,7 +600,7 @@ static void collect_formers(const struct collector *l)
 /* Lists the node that this one stands back for, or else the nodes that stand back. */
 static void collect_rivals(const struct collector *l)
 {
-    struct rival rivals[MEMBERS_MAX] = { replica_fence_memory(l->sources->replica)->rival };
+    struct rival rivals[MEMBERS_MAX] = { replica_stands_back_for(l->sources->replica) };
 
     l->status->stands_back = replica_stands_back(l->sources->replica);
 

@@ -1,0 +1,25 @@
+#ifndef STORAGE_STATE_SERVED_H
+#define STORAGE_STATE_SERVED_H
+
+#include <stdint.h>
+
+/*
+ * The served time: a clock that runs only while the cluster serves with quorum. Rival clusters are
+ * compared by it (replication/fence.h), and a recovery carries it on. Only differences mean
+ * anything.
+ *
+ * It is stored as its distance from cluster time, which also counts waits for a majority and
+ * suspends. That distance seldom changes, so an ordinary entry writes no row for it.
+ */
+struct idle_row {
+    unsigned id; /* 1; 0: there is no row yet */
+    int64_t
+        ms; /* negative if a new leader has lost more cluster time than the cluster has waited */
+};
+
+struct store;
+
+/* Returns the served time of the last applied entry. */
+int64_t store_served_ms(const struct store *s);
+
+#endif
