@@ -29,6 +29,7 @@
  *   just long enough for a restarted node to sign on. glimpse: it lifts just long enough for a node
  *   to learn that it is away.
  * - clock: a wall clock is wrong. outage: all nodes but those of the branch lose power.
+ * - hang, which no seed draws: a disk hangs.
  *
  * These need --pair:
  * - power: a node loses its power and its database. strike: that happens just when its run changes,
@@ -493,6 +494,16 @@ static void replace_partner(struct world *w, unsigned number)
 
 /* ---- the schedule */
 
+static void hang_disk(struct world *w, unsigned number)
+{
+    const int64_t ms = up_to(w, DOWN_MS);
+
+    if (w->disks[number].hangs_until < w->queue.now) {
+        world_trace(w, "the disk of node %u hangs for %lld ms", number, (long long)ms);
+        w->disks[number].hangs_until = w->queue.now + ms;
+    }
+}
+
 static const struct {
     const char *name;
     void (*act)(struct world *w, unsigned number);
@@ -517,6 +528,7 @@ static const struct {
     { "pause",    pause_node,      200, false },
     { "clock",    set_clock,       200, false },
     { "outage",   have_outage,     100, true  },
+    { "hang",     hang_disk,       0,   false },
     { "power",    cut_power,       600, true  },
     { "file",     lose_file,       200, true  },
     { "disk",     spoil_disk,      250, false },
@@ -637,7 +649,7 @@ void cuts_begin(struct world *w)
     for (unsigned i = 0;
          i + (serve_is_for_pair() ? 0 : PAIR_ACTS) < ARRAY_LENGTH(acts) && fixed_kinds == 0;
          i++) {
-        kinds |= random_chance(&chance, acts[i].per_mille) ? 1u << i : 0;
+        kinds |= acts[i].per_mille > 0 && random_chance(&chance, acts[i].per_mille) ? 1u << i : 0;
     }
     for (unsigned i = 1; i <= w->n_nodes; i++) {
         machine_drift(w, i, random_between(&chance, -DRIFT_MAX_PPM, DRIFT_MAX_PPM));
