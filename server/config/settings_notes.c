@@ -460,6 +460,7 @@ static int check_all(struct checker *l, const struct settings_file *file, bool w
         make_client(l);
         settings_notes_collect_faults(&l->found, map);
         subnet_notes_collect_useless(&l->found, network_map_settings(map));
+        subnet_notes_collect_reserved(&l->found, map);
         check_options(l);
         check_everywhere(l);
         check_subnets(l);

@@ -7,6 +7,7 @@
 #include "proto/dhcp/option.h"
 #include "proto/dhcp6/option.h"
 #include "server/config/settings_options.h"
+#include "storage/settings/network6.h"
 
 /* A subnet with its outer scopes. */
 struct served {
@@ -135,10 +136,9 @@ bool subnet_notes_reach_gateway(
     return ip4_is_any(find_stray_gateway(&(struct served){ s, network, subnet }, &at));
 }
 
-static void check_gateway(struct problem_list *found, const struct served *s)
+static void add_stray_gateway(
+    struct problem_list *found, const struct served *s, struct ip4 gateway)
 {
-    const struct ip4 gateway = find_stray_gateway(s, &found->here);
-
     if (!ip4_is_any(gateway)) {
         problem_add(
             found,
@@ -147,6 +147,11 @@ static void check_gateway(struct problem_list *found, const struct served *s)
             address_text_of(s->subnet->prefix.network).text,
             (unsigned)s->subnet->prefix.length);
     }
+}
+
+static void check_gateway(struct problem_list *found, const struct served *s)
+{
+    add_stray_gateway(found, s, find_stray_gateway(s, &found->here));
     found->here.pool = found->here.reservation = -1;
 }
 
@@ -161,15 +166,35 @@ static bool has_gateway(const struct served *s, struct option_list own, struct i
     return false;
 }
 
+/* Returns whether the clients of the subnet, or of one of its pools, get @address as gateway. */
+static bool is_gateway(const struct served *s, struct ip4 address)
+{
+    bool is_so = has_gateway(s, s->subnet->options, address);
+
+    for (unsigned i = 0; i < s->subnet->n_pools; i++) {
+        is_so = is_so || has_gateway(s, s->subnet->pools[i].options, address);
+    }
+    return is_so && !ip4_is_any(address);
+}
+
+/* It is no fault: people reserve the addresses of their routers to document them. */
+static void check_reserved_gateway(
+    struct problem_list *found, const struct served *s, struct ip4 reserved)
+{
+    if (is_gateway(s, reserved)) {
+        problem_add(
+            found,
+            "%s is the gateway of its subnet; if this reservation is not for that router, its "
+            "client may take the router's address",
+            address_text_of(reserved).text);
+    }
+}
+
 static void check_service_address(struct problem_list *found, const struct served *s)
 {
     const struct ip4 address = s->network->service_address;
-    bool is_gateway = has_gateway(s, s->subnet->options, address);
 
-    for (unsigned i = 0; i < s->subnet->n_pools; i++) {
-        is_gateway = is_gateway || has_gateway(s, s->subnet->pools[i].options, address);
-    }
-    if (is_gateway && !ip4_is_any(address)) {
+    if (is_gateway(s, address)) {
         problem_add(
             found,
             "the service-address %s is the clients' gateway: a node would take this address from "
@@ -383,5 +408,45 @@ void subnet_notes_collect_useless(struct problem_list *found, const struct setti
         found->here.is_in_ipv6 = true;
         check_reach(found, network->ipv6.options, network, 1, true);
         found->here = problem_nowhere();
+    }
+}
+
+void subnet_notes_collect_reserved(struct problem_list *found, const struct network_map *map)
+{
+    const struct settings *s = network_map_settings(map);
+
+    found->here = problem_nowhere();
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        found->here.network = (int)(n - s->networks);
+        for (const struct subnet *k = n->subnets; k < n->subnets + n->n_subnets; k++) {
+            found->here.subnet = (int)(k - n->subnets);
+            for (unsigned i = 0; i < k->n_reservations; i++) {
+                found->here.reservation = (int)i;
+                if (network_map_is_named(map, k->reservations[i].address)) {
+                    check_reserved_gateway(
+                        found, &(struct served){ s, n, k }, k->reservations[i].address);
+                }
+            }
+        }
+    }
+    found->here = problem_nowhere();
+}
+
+void subnet_notes_of_reservation(
+    struct problem_list *found,
+    const struct network_map *map,
+    const struct operator_reservation *row)
+{
+    const struct reservation *r = &row->value;
+    const struct served s = { network_map_settings(map),
+                              operator_reservation_network(map, row),
+                              operator_reservation_subnet(map, row) };
+
+    check_loopback_of_hosts(found, r, 1);
+    if (s.subnet != NULL && settings_option_in(r->options, OPTION_ROUTERS) != NULL) {
+        add_stray_gateway(found, &s, stray_gateway(&s, r->options));
+    }
+    if (s.subnet != NULL && network_map_is_named(map, r->address)) {
+        check_reserved_gateway(found, &s, r->address);
     }
 }

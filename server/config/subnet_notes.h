@@ -18,6 +18,15 @@ void subnet_notes_collect_faults(struct problem_list *found, const struct settin
 /* Warns of options that reach no client, because each subnet has its own. */
 void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s);
 
+/* Warns of reservations of a gateway's address. */
+void subnet_notes_collect_reserved(struct problem_list *found, const struct network_map *map);
+
+/* Adds the faults and that warning for one reservation outside the settings of @map. */
+void subnet_notes_of_reservation(
+    struct problem_list *found,
+    const struct network_map *map,
+    const struct operator_reservation *row);
+
 /* Returns false if the subnet, or a pool or reservation of it, has such a gateway. */
 bool subnet_notes_reach_gateway(
     const struct settings *s, const struct network *network, const struct subnet *subnet);

@@ -155,7 +155,9 @@ bool exchanges_wait_of(
     if (h.is_blocked) {
         return true;
     }
-    if (!h.is_of_host && (is_running || is_revoked)) {
+    if (!finding->is_ipv6 && exchanges_is_kept(x, finding->address)) {
+        w->cause = WAIT_OWNED;
+    } else if (!h.is_of_host && (is_running || is_revoked)) {
         w->cause = WAIT_LEASED;
         w->holder = h.holder;
         w->until = h.period.expires_at;

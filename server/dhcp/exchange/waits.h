@@ -12,6 +12,7 @@
  */
 enum wait_cause {
     WAIT_BLOCKED,     /* an operator has blocked the address */
+    WAIT_OWNED,       /* it is the address of a node or a relay */
     WAIT_LEASED,      /* another client has a running lease of it */
     WAIT_OCCUPIED,    /* a host without a lease answers there */
     WAIT_QUARANTINED, /* a host that is not known was found there */

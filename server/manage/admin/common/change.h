@@ -9,6 +9,10 @@
 
 enum { CHANGE_CLIENT_MAX = 128 };
 
+/* The warning about a reserved address, and the node or relay that has it. */
+#define CHANGE_NOTE_OF_OWNER \
+    "%s is the address of %s, so a client with this reservation gets another address"
+
 /* Formats the identifiers that @r matches, such as "02:00:00:00:00:01" or "client id 0102". Returns
  * @out. */
 const char *change_describe_client(const struct reservation *r, char out[CHANGE_CLIENT_MAX]);

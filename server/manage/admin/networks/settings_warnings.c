@@ -7,6 +7,7 @@
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
 #include "server/dhcp/io/host.h"
+#include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/limited_roles.h"
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/networks/link_forecast.h"
@@ -19,10 +20,12 @@
 
 /*
  * The node warns if new settings lack the network of a link, leave a node without an address in its
- * network, have a virtual IP where no node is, name a node as DDNS server, leave added
- * reservations unmatched or without a subnet, or lack a network to which a role is limited.
+ * network, have a virtual IP where no node is, name a node as DDNS server, reserve the address of a
+ * node, leave added reservations unmatched or without a subnet, or lack a network to which a role
+ * is limited.
  * `settings edit`, `apply` and `rollback`, `settings check`, the API and the dashboard all show the
- * warnings. Those that a change brings make it harmful, except that of the DDNS server.
+ * warnings. Those that a change brings make it harmful, except those of the DDNS server and of the
+ * reserved address.
  */
 
 struct review {
@@ -190,6 +193,27 @@ static void check_dns_server(
     }
 }
 
+static void check_reserved_nodes(struct review *r, const struct node_addresses *list)
+{
+    char text[IP4_TEXT_MAX], name[NODE_NAME_MAX];
+
+    for (const struct node_address *a = list->at; a < list->at + list->n; a++) {
+        const struct node_address *first = list->at;
+
+        while (!ip4_equal(first->address, a->address)) {
+            first++;
+        }
+        if (first == a && network_map_reservation_of_address(r->map, a->address) != NULL) {
+            add(r,
+                "node-address-reserved",
+                json_sprintf(
+                    CHANGE_NOTE_OF_OWNER,
+                    ip4_format(a->address, text),
+                    node_name(&r->hosts, a->node, name)));
+        }
+    }
+}
+
 /* Returns whether a node has a link to @n, or an address that will give it one. */
 static bool has_node_in(
     const struct network *n, const struct status *s, const struct node_addresses *list)
@@ -257,6 +281,7 @@ static bool check_nodes(struct review *r)
     }
     check_peer_addresses(r, call->input, call->status->node);
     check_service_addresses(r, call->status, call->input);
+    check_reserved_nodes(r, call->input);
     for (unsigned at = 0; (n = settings_next_names(network_map_settings(r->map), &at)) != NULL;) {
         for (unsigned i = 0; i < n->n_servers; i++) {
             check_dns_server(r, call->input, n->zone, n->servers[i].address);
@@ -500,8 +525,9 @@ bool settings_warnings_add_harms(
         const json_t *warning = json_array_get(has.warnings, i);
         const char *kind = member_text(warning, "kind");
 
-        /* Another DNS server may run on the host of a node. */
-        if (strcmp(kind, "dns-server-is-node") != 0 && !is_among(warning, had.warnings)) {
+        /* Another DNS server may run on the host of a node, and people document its address. */
+        if (strcmp(kind, "dns-server-is-node") != 0 && strcmp(kind, "node-address-reserved") != 0 &&
+            !is_among(warning, had.warnings)) {
             is_good = harms_add(harms, kind, json_incref(json_object_get(warning, "text")));
         }
     }

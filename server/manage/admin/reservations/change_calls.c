@@ -5,9 +5,12 @@
 #include "proto/level.h"
 #include "server/config/names_notes.h"
 #include "server/config/settings_notes.h"
+#include "server/config/subnet_notes.h"
 #include "server/dhcp/exchange/holds.h"
+#include "server/dhcp/policy/v4/responder.h"
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/node_hosts.h"
 #include "storage/settings/reservation_batch.h"
 #include "storage/store6.h"
 
@@ -171,6 +174,38 @@ static const char *note_of_handover(
         v.is_of_ipv6 ? prefix6_format_short(v.what6, address) : ip4_format(l->address, address));
 }
 
+/* Names the node or relay that has the address of @row, or returns NULL. It is no error: people
+ * reserve the addresses of their routers to document them. */
+static const char *note_of_owner(const struct trial *t, const struct operator_reservation *row)
+{
+    const struct ip4 address = row->value.address;
+    const struct network *network = operator_reservation_network(t->map, row);
+    const char *owner = "a relay, or of a node";
+    char text[IP4_TEXT_MAX], name[NODE_NAME_MAX];
+    struct serving_view view;
+
+    if (network == NULL || !exchanges_is_kept(t->sources->exchanges, address)) {
+        return NULL;
+    }
+    replica_serving(t->sources->replica, network->name, &view);
+    for (const struct serving_node *n = view.nodes; n < view.nodes + view.n; n++) {
+        if (responder_is_id_of(n, address) || ip4_equal(n->address, address)) {
+            owner = node_name_now(t->sources, n->node, name);
+        }
+    }
+    return bulk_sentence(&t->call->arena, CHANGE_NOTE_OF_OWNER, ip4_format(address, text), owner);
+}
+
+/* Returns the first warning that the review of the settings would have for @row, or NULL. */
+static const char *note_of_values(const struct trial *t, const struct operator_reservation *row)
+{
+    struct settings_problem first;
+    struct problem_list found = { .problems = &first, .max = 1 };
+
+    subnet_notes_of_reservation(&found, t->map, row);
+    return found.n == 0 ? NULL : bulk_sentence(&t->call->arena, "%s", first.text);
+}
+
 static const char *note_of(
     const struct trial *t,
     const struct draft *d,
@@ -183,6 +218,13 @@ static const char *note_of(
     if (operator_reservation_subnet(t->map, row) != NULL &&
         settings_note_is_unmatched(network, &row->value)) {
         return settings_note_unmatched;
+    }
+
+    const char *note = note_of_owner(t, row);
+
+    note = note != NULL ? note : note_of_values(t, row);
+    if (note != NULL) {
+        return note;
     }
     if (waits_for_node(t->sources, &row->value)) {
         return "the host does not get this address yet, because an unreachable node may give it "

@@ -491,6 +491,30 @@ static json_t *undo_of(const struct run *r)
     return steps;
 }
 
+/* Puts the first warning of the changes before the `note` of @result, and counts the others. */
+static void add_notes(const struct run *r, json_t *result)
+{
+    const char *first = NULL, *of_file = member_text(result, "note");
+    char more[48] = "";
+    unsigned n_others = 0;
+
+    for (const struct draft *d = r->drafts->at; d < r->drafts->at + r->drafts->n; d++) {
+        const char *note = r->set->changes[d->origin].note;
+
+        first = first != NULL ? first : note;
+        n_others += note != NULL && strcmp(note, first) != 0;
+    }
+    if (n_others > 0) {
+        (void)snprintf(more, sizeof more, "; other reservations with a warning: %u", n_others);
+    }
+    if (first != NULL) {
+        (void)json_object_set_new(
+            result,
+            "note",
+            json_sprintf("%s%s%s%s", first, more, of_file[0] == '\0' ? "" : "; also, ", of_file));
+    }
+}
+
 /* Returns the response to the change, which @call has made; or for NULL, which nothing needed. */
 static json_t *result_of(const struct run *r, const struct call *call)
 {
@@ -528,17 +552,9 @@ static json_t *result_of(const struct run *r, const struct call *call)
         undo_add_steps(result, undo_of(r));
     }
     if (r->drafts->n == 1 && r->set->settings.n == 0) {
-        const char *note = r->set->changes[r->drafts->at->origin].note;
-        const char *of_file = json_string_value(json_object_get(result, "note"));
-
         (void)json_object_set_new(result, "id", reservation_id_json(r->drafts->at->asked.new_id));
-        if (note != NULL) {
-            (void)json_object_set_new(
-                result,
-                "note",
-                of_file == NULL ? json_string(note) : json_sprintf("%s; also, %s", note, of_file));
-        }
     }
+    add_notes(r, result);
     return result;
 }
 
@@ -553,8 +569,8 @@ static json_t *conclude(struct run *r, const struct call *call)
 
             d->asked.outcome = own->outcome;
             d->asked.index = d->is_skipped || own->outcome != OUTCOME_DONE ? 0 : own->index;
-            r->set->is_applied = true;
         }
+        r->set->is_applied |= call->kind != CALL_READ;
         (void)report(r);
         return result_of(r, call);
     }

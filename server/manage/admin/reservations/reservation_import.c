@@ -88,7 +88,10 @@ bool reservation_import_set(
     struct reservation_import_row *w = &in->import->rows[i];
 
     w->value = *r;
-    w->value.note = NULL;
+    /* Those of a CSV file are in its `notes`. */
+    w->value.note = r->note == NULL || in->import->is_csv
+                        ? NULL
+                        : bulk_sentence(&in->call->arena, "%s", r->note);
     in->call->items[i].address = r->value.address;
     return reservation_encode(&r->value, &in->call->arena, &w->encoded) == 0 &&
            reservation_decode(w->encoded, &in->call->arena, &w->value.value) == 0;
@@ -330,6 +333,8 @@ static json_t *results_of(const struct reservation_reading *in)
                     reservation_to_json(&in->import->rows[i].change->before)));
         } else if (in->import->is_csv) {
             add_row(in, i, result);
+        } else if (in->import->changes[i].note != NULL) {
+            (void)json_object_set_new(result, "note", json_string(in->import->changes[i].note));
         }
     }
     if (in->import->is_csv && input->is_dry_run && in->call->has_majority) {

@@ -9,7 +9,6 @@
 #include "server/config/yaml_json.h"
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/listing.h"
-#include "server/manage/ctl/output/member_name.h"
 #include "server/services/json/member.h"
 
 /* `leasehold reservation list`, `add` and `set`. */
@@ -338,53 +337,6 @@ static bool take_options(const struct ctl_line *line, json_t *body)
 
 /* --- changes --- */
 
-/* Returns the node that has @address in some network, or 0. */
-static json_int_t node_with(const json_t *status, const char *address)
-{
-    size_t i = 0;
-    json_t *network = NULL;
-
-    json_array_foreach(json_object_get(status, "networks"), i, network)
-    {
-        size_t k = 0;
-        json_t *node = NULL;
-
-        json_array_foreach(json_object_get(network, "nodes"), k, node)
-        {
-            const char *own = json_string_value(json_object_get(node, "address"));
-
-            if (own != NULL && strcmp(own, address) == 0) {
-                return json_integer_value(json_object_get(node, "node"));
-            }
-        }
-    }
-    return 0;
-}
-
-/* Warns if @address is a node's. It is no error: operators reserve their servers' addresses to
- * document them. */
-static void warn_of_node(const struct ctl_line *line, const char *address)
-{
-    struct node_response answer;
-
-    if (node_get_status(ctl_socket(line), NODE_QUIET, &answer) != CTL_DONE) {
-        return;
-    }
-
-    json_int_t node = node_with(answer.body, address);
-    char name[MEMBER_NAME_MAX];
-
-    if (node != 0) {
-        (void)ctl_fail(
-            0,
-            "warning: %s is the address of %s; a client with this reservation gets another "
-            "address while the node has it",
-            address,
-            member_name(answer.body, node, name));
-    }
-    node_response_deinit(&answer);
-}
-
 /* Returns @line with each IPv6 value of --address as one of --address6, which it abbreviates. */
 static struct ctl_line sort_addresses(struct ctl_line line)
 {
@@ -406,8 +358,6 @@ int ctl_reservation_add(const struct ctl_line *line)
     const char *option = sorted.values[CTL_OPTION_ADDRESS];
     const char *given = line->n_arguments > 0 ? line->arguments[0] : option;
     int exit = CTL_USAGE;
-    struct ip address;
-    char text[IP_TEXT_MAX];
 
     if (line->n_arguments > 0 && option != NULL) {
         return ctl_fail(CTL_USAGE, "give the address once: as the argument, or by --address");
@@ -418,9 +368,6 @@ int ctl_reservation_add(const struct ctl_line *line)
     sorted.values[CTL_OPTION_ADDRESS] = given;
     if (take_options(&sorted, body)) {
         exit = ctl_change(line, &request, body, "added reservation");
-    }
-    if (exit == CTL_DONE && given != NULL && ip_parse(given, &address)) {
-        warn_of_node(line, ip_format(address, text));
     }
     json_decref(body);
     return exit;
