@@ -52,6 +52,7 @@ COMMANDS = [
     ("block add --hw-prefix 02:01", {"index"}),
     ("block list", {"kind", "value"}),
     ("block remove --hw-prefix 02:01", {"index"}),
+    ("undo {folder}/hosts.csv", REFUSED),  # no command has printed that
     ("platform check {folder}", {"ok", "checks"}),
     ("probe", REFUSED),  # it asks from the network of a node
     ("node list", {"node", "role", "lag"}),

@@ -4,9 +4,10 @@ pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 find_package(Threads REQUIRED)
 
-# Formats that the command line shares with the API: reservations as CSV and as JSON, and the
-# child process that runs an operator's SQL statement.
+# Formats that the command line shares with the API: reservations as CSV and as JSON, the steps
+# of an undo, and the child process that runs an operator's SQL statement.
 add_library(api_formats STATIC
+  common/undo.c
   reservations/charset_json.c
   reservations/csv_columns.c
   reservations/csv_damage.c
@@ -102,7 +103,6 @@ add_library(admin STATIC
   common/phrase.c
   common/secret_call.c
   common/settings_body.c
-  common/undo.c
   drift/edited.c
   drift/outdated.c
   drift/yaml_lines.c

@@ -52,6 +52,7 @@ add_library(ctl STATIC
   reservation/reservation_csv.c
   reservation/reservation_export.c
   reservation/reservation_import.c
+  reservation/undo.c
   lease/client_list.c
   lease/lease.c
   lease/lease_export.c

@@ -287,6 +287,17 @@ const struct ctl_command ctl_commands[] = {
         .many = { REQUEST(remove_blocks), "removed", "block", "blocks" },
     },
     {
+        .name = "undo",
+        .arguments = "FILE",
+        .request = REQUEST(undo),
+        .text = "take back a change of reservations, blocks, labels or settings",
+        .more = "FILE has what the change has printed with --json; - is the standard input. The "
+                "node refuses if somebody has changed the same things since. Former settings that "
+                "would now be harmful need --force.",
+        .options = OPTIONS(API, OPT(JSON), OPT(FORCE)),
+        .run = ctl_undo,
+    },
+    {
         .name = "node list",
         .text = "list the nodes: what they do, how far they are, when they were last seen",
         .more = "Says whether each one serves, is drained or is silent (unreachable), who leads, how far each "

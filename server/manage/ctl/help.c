@@ -30,7 +30,7 @@ static const struct group {
     const char *const *words;
 } groups[] = {
 #define WORDS(...) (const char *const[]){ __VA_ARGS__, NULL }
-    { "clients", WORDS("client", "lease", "reservation", "block", "who", "events", "sql") },
+    { "clients", WORDS("client", "lease", "reservation", "block", "undo", "who", "events", "sql") },
     { "networks", WORDS("settings", "import", "names", "prefix", "probe") },
     { "cluster", WORDS("status", "node", "notify", "snapshot", "upgrade", "recover", "verify") },
     { "access", WORDS("dashboard", "account", "token", "sign-in", "trust") },

@@ -235,6 +235,31 @@ TEST(blocks_and_labels_are_recorded_with_their_former_texts)
     assert_recorded(label(""), "label-removed", "hardware=02:00:00:00:00:33 label=\"two\"");
 }
 
+TEST(a_block_or_label_is_changed_only_at_the_version_that_the_command_names)
+{
+    const struct block_subject prefix = { BLOCK_HW_PREFIX, bytes_of("\2\x66", 2) };
+    struct command block = { .kind = COMMAND_BLOCK, .block.subject = prefix };
+    struct command unblock = { .kind = COMMAND_UNBLOCK, .unblock.subject = prefix };
+    struct command named = label("one");
+
+    begin(LEVEL_HIGHEST);
+    block.block.expected_version = named.label.expected_version = UINT64_MAX;
+    assert_int_equal(apply_as("ops", block), OUTCOME_DONE);
+    unblock.unblock.expected_version = next_index;
+    assert_int_equal(apply_as("ops", block), OUTCOME_STALE);
+    block.block.expected_version = unblock.unblock.expected_version;
+    assert_int_equal(apply_as("ops", block), OUTCOME_DONE);
+    assert_int_equal(apply_as("ops", unblock), OUTCOME_STALE);
+    unblock.unblock.expected_version = next_index - 1;
+    assert_int_equal(apply_as("ops", unblock), OUTCOME_DONE);
+    assert_int_equal(apply_as("ops", block), OUTCOME_STALE);
+
+    assert_int_equal(apply_as("ops", named), OUTCOME_DONE);
+    assert_int_equal(apply_as("ops", named), OUTCOME_STALE);
+    named.label.expected_version = next_index - 1;
+    assert_int_equal(apply_as("ops", named), OUTCOME_DONE);
+}
+
 TEST(an_ended_lease_is_recorded_as_it_was)
 {
     begin(LEVEL_HIGHEST);
@@ -536,6 +561,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(a_reservation_is_recorded_with_its_former_values),
         T(blocks_and_labels_are_recorded_with_their_former_texts),
+        T(a_block_or_label_is_changed_only_at_the_version_that_the_command_names),
         T(an_ended_lease_is_recorded_as_it_was),
         T(an_import_is_recorded_once_with_its_file),
         T(changes_of_nodes_are_recorded),

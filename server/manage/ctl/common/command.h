@@ -248,6 +248,7 @@ int ctl_reservation_set(const struct ctl_line *line);
 int ctl_block_list(const struct ctl_line *line);
 int ctl_block_change(const struct ctl_line *line);
 int ctl_lease_block(const struct ctl_line *line);
+int ctl_undo(const struct ctl_line *line);
 int ctl_node_list(const struct ctl_line *line);
 int ctl_node_invite(const struct ctl_line *line);
 int ctl_node_invitations(const struct ctl_line *line);

@@ -6,6 +6,7 @@
 
 #include "proto/settings.h"
 #include "server/import/plan/reservation_json.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/output/json_out.h"
@@ -27,20 +28,46 @@ struct import_run {
     const struct plan_reservation *chunk[CHUNK_MAX];
     unsigned n_chunk;
     struct import_counts counts;
+    json_t *done;    /* has the `undo` of all chunks */
+    bool has_warned; /* the dry run has printed the node's warnings */
 };
 
 /* --- requests to the node --- */
+
+static void print_remark(
+    const struct import_run *run,
+    const struct plan_reservation *r,
+    const char *kind,
+    const char *remark)
+{
+    char address[IP4_TEXT_MAX];
+    char *text = table_text(remark);
+
+    (void)fprintf(
+        stderr,
+        "%s:%u: %s: %s: %s\n",
+        run->path,
+        r->line,
+        kind,
+        r->addresses6 != NULL ? r->addresses6->name
+        : r->prefixes != NULL ? r->prefixes->name
+                              : ip4_format(r->address, address),
+        text == NULL ? "out of memory" : text);
+    free(text);
+}
 
 static void take_result(
     struct import_run *run, const struct plan_reservation *r, const json_t *result)
 {
     const char *outcome = json_string_value(json_object_get(result, "outcome"));
     const char *detail = json_string_value(json_object_get(result, "detail"));
-    char address[IP4_TEXT_MAX];
-    char *text = NULL;
+    const char *note = json_string_value(json_object_get(result, "note"));
 
     if (outcome != NULL && strcmp(outcome, "done") == 0) {
         run->counts.n_new++;
+        if (note != NULL && !run->has_warned) {
+            print_remark(run, r, "warning", note);
+        }
         return;
     }
 
@@ -51,18 +78,7 @@ static void take_result(
         return;
     }
     ++*(is_there ? &run->counts.n_differing : &run->counts.n_refused);
-    text = table_text(detail == NULL ? "refused" : detail);
-    (void)fprintf(
-        stderr,
-        "%s:%u: %s: %s: %s\n",
-        run->path,
-        r->line,
-        is_there ? "left out" : "refused",
-        r->addresses6 != NULL ? r->addresses6->name
-        : r->prefixes != NULL ? r->prefixes->name
-                              : ip4_format(r->address, address),
-        text == NULL ? "out of memory" : text);
-    free(text);
+    print_remark(run, r, is_there ? "left out" : "refused", detail == NULL ? "refused" : detail);
 }
 
 /* Returns the JSON body for the current chunk, or NULL when out of memory. */
@@ -116,6 +132,7 @@ static int post_chunk(struct import_run *run, const char *query)
         take_result(run, run->chunk[i], json_array_get(json_object_get(answer.body, "results"), i));
     }
     if (exit == CTL_DONE) {
+        undo_add(run->done, answer.body);
         node_response_deinit(&answer);
     }
     run->n_chunk = 0;
@@ -247,7 +264,7 @@ int reservation_import_report(
 {
     if (ctl_wants_json(line)) {
         (void)ctl_print_json(json_pack(
-            "{s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:O*, s:O*}",
+            "{s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:O*, s:O*, s:O*}",
             "dry_run",
             !is_done,
             "imported",
@@ -265,7 +282,9 @@ int reservation_import_report(
             "notes",
             json_object_get(answer, "notes"),
             "results",
-            json_object_get(answer, "results")));
+            json_object_get(answer, "results"),
+            "undo",
+            json_object_get(answer, "undo")));
     } else {
         (void)printf(
             "%s: %u reservations, %u there already, %u refused",
@@ -289,7 +308,7 @@ int reservation_import_report(
 
 static int finish(const struct import_run *run, bool is_done)
 {
-    return reservation_import_report(run->line, &run->counts, is_done, NULL);
+    return reservation_import_report(run->line, &run->counts, is_done, run->done);
 }
 
 /* Checks the total against RESERVATIONS_MAX. The node checks each request on its own, and so would
@@ -326,6 +345,7 @@ static int import_all(struct import_run *run)
     bool is_partial = run->line->values[CTL_OPTION_PARTIAL] != NULL;
     int exit = each(run, "dry-run=yes");
 
+    run->has_warned = true;
     exit = exit == CTL_DONE && !is_partial ? check_capacity(run) : exit;
 
     if (exit != CTL_DONE || run->line->values[CTL_OPTION_DRY_RUN] != NULL) {
@@ -347,7 +367,7 @@ static int import_all(struct import_run *run)
 
 int reservation_import_plan(const struct ctl_line *line, const char *path, const struct plan *plan)
 {
-    struct import_run run = { .line = line, .path = path };
+    struct import_run run = { .line = line, .path = path, .done = json_object() };
     int exit = CTL_DONE;
 
     if (!collect_all(&run, plan)) {
@@ -356,6 +376,7 @@ int reservation_import_plan(const struct ctl_line *line, const char *path, const
         refuse_contradictions(&run);
         exit = import_all(&run);
     }
+    json_decref(run.done);
     free(run.all);
     return exit;
 }
