@@ -17,6 +17,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              *(("enterSetup", status) for status in ("200", "401", "403")),  # a first start: test_setup
              ("runSetupStep", "200"), ("runSetupStep", "422"),
              ("declareNodeOff", "200"),  # a dead node: test_two_nodes
+             ("serveAnyway", "200"),  # a copy of a data directory: test_old_data
              ("locateNode", "200"),  # likewise: test_moving
              *((name, status) for name in ("revertToSnapshot", "revertToBackup") for status in ("200", "412")),  # test_revert
              ("revertToSnapshot", "409"), ("revertToBackup", "409"),  # two at once, or an unfinished upgrade
@@ -315,6 +316,7 @@ REQUESTS = [
     ("POST", "/v1/recovery", {"others_are_off": False}, {}, 400),
     ("POST", "/v1/recovery", {"others_are_off": True}, {}, 409),
     ("POST", "/v1/serve-anyway", None, {}, 409),
+    ("POST", "/v1/serve-anyway?node=2", None, {}, 400),
     ("GET", "/v1/settings/address-key", None, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "new"}, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "old"}, {}, 400),
