@@ -23,9 +23,9 @@ struct plan {
     struct change_set set;
     struct block_change *blocks;
     unsigned n_blocks;
-    uint64_t first, last; /* the versions of the settings to take back; or 0 */
-    bool has_gap;         /* another change of the settings lies between those */
-    json_t *seen;         /* has a key for each row */
+    struct version_range versions; /* of the settings to take back; or 0 */
+    bool has_gap;                  /* another change of the settings lies between those */
+    json_t *seen;                  /* has a key for each row */
     struct config_problems problems;
     struct arena arena;
 };
@@ -111,12 +111,12 @@ static const char *read_settings(struct plan *p, const json_t *step)
 {
     const long long version = member_number(step, "settings");
 
-    if (version < 2 || (uint64_t)version <= p->last) {
+    if (version < 2 || (uint64_t)version <= p->versions.last) {
         return malformed;
     }
-    p->has_gap |= p->last != 0 && (uint64_t)version != p->last + 1;
-    p->first = p->first != 0 ? p->first : (uint64_t)version;
-    p->last = (uint64_t)version;
+    p->has_gap |= p->versions.last != 0 && (uint64_t)version != p->versions.last + 1;
+    p->versions.first = p->versions.first != 0 ? p->versions.first : (uint64_t)version;
+    p->versions.last = (uint64_t)version;
     return NULL;
 }
 
@@ -210,15 +210,15 @@ static json_t *carry_out(
         undo_refuse_stale(answer, "the settings");
         return NULL;
     }
-    if (p->set.n == 0 && p->last == 0) {
+    if (p->set.n == 0 && p->versions.last == 0) {
         return block_set_run(request, answer, p->blocks, p->n_blocks);
     }
     if (!block_set_check(request, answer, p->blocks, p->n_blocks)) {
         return NULL;
     }
 
-    json_t *first = p->last != 0
-                        ? undo_settings(request, answer, p->first, p->last, is_forced, &p->set)
+    json_t *first = p->versions.last != 0
+                        ? undo_settings(request, answer, p->versions, is_forced, &p->set)
                         : undo_run_set(request, answer, &p->set);
 
     if (first == NULL || p->n_blocks == 0) {

@@ -5,16 +5,19 @@
 
 /* What the files of POST /v1/undo share. */
 
+struct version_range {
+    uint64_t first, last;
+};
+
 /*
- * Brings back the settings as they were before the versions @first to @last, together with the
- * changes of @set, unless @last is no longer in force. The former text is reviewed like a new one,
- * unless @is_forced. Returns like change_set_run_whole().
+ * Brings back the settings as they were before these @versions, together with the changes of @set,
+ * unless the last one is no longer in force. The former text is reviewed like a new one, unless
+ * @is_forced. Returns like change_set_run_whole().
  */
 json_t *undo_settings(
     const struct http_request *request,
     struct http_answer *answer,
-    uint64_t first,
-    uint64_t last,
+    struct version_range versions,
     bool is_forced,
     struct change_set *set);
 

@@ -92,8 +92,7 @@ static bool passes_review(
 json_t *undo_settings(
     const struct http_request *request,
     struct http_answer *answer,
-    uint64_t first,
-    uint64_t last,
+    struct version_range versions,
     bool is_forced,
     struct change_set *set)
 {
@@ -106,18 +105,18 @@ json_t *undo_settings(
         sizeof sql,
         "SELECT source, (SELECT version FROM settings WHERE in_force) AS current FROM settings "
         "WHERE version = %" PRIu64,
-        first - 1);
+        versions.first - 1);
 
     json_t *former =
         handler_find_row(request, answer, sql, "the former settings are no longer kept");
 
     with_text.body = set->settings = bytes_of_text(member_text(former, "source"));
-    set->settings_version = last;
-    set->comment = bulk_sentence(set->arena, "back to version %" PRIu64, first - 1);
+    set->settings_version = versions.last;
+    set->comment = bulk_sentence(set->arena, "back to version %" PRIu64, versions.first - 1);
     set->may_edit_file = true; /* as any edit of the whole text */
     if (former == NULL) {
         /* the error is in @answer */
-    } else if ((uint64_t)member_number(former, "current") != last) {
+    } else if ((uint64_t)member_number(former, "current") != versions.last) {
         undo_refuse_stale(answer, "the settings");
     } else if (set->settings.n == 0) {
         http_problem(answer, MHD_HTTP_NOT_FOUND, "the former settings have no text", NULL);
