@@ -1,5 +1,3 @@
-#include "server/manage/admin/machines/changes.h"
-
 #include <string.h>
 #include <sys/random.h>
 
@@ -8,8 +6,11 @@
 #include "server/manage/admin/machines/machines.h"
 #include "server/manage/admin/reservations/block_list.h"
 #include "server/manage/admin/reservations/block_value.h"
+#include "server/manage/admin/reservations/blocks.h"
 #include "server/manage/admin/reservations/class_unblock.h"
 #include "server/services/json/member.h"
+
+/* The handlers that block, unblock and label one client by all its identifiers. */
 
 static bool is(const json_t *row, const char *name, const char *text)
 {
@@ -70,7 +71,8 @@ static json_t *block(
     return result;
 }
 
-void machines_block(const struct http_request *request, struct http_answer *answer, const char *id)
+static void answer_block(
+    const struct http_request *request, struct http_answer *answer, const char *id)
 {
     const char *comment = json_string_value(json_object_get(request->object, "comment"));
 
@@ -90,7 +92,16 @@ void machines_block(const struct http_request *request, struct http_answer *answ
 
 void api_block_machine(const struct http_request *request, struct http_answer *answer)
 {
-    machines_block(request, answer, request->captures[0]);
+    answer_block(request, answer, request->captures[0]);
+}
+
+void api_block_holder(const struct http_request *request, struct http_answer *answer)
+{
+    struct block_value holder;
+
+    if (blocks_read_holder(request, answer, false, &holder)) {
+        answer_block(request, answer, request->captures[0]);
+    }
 }
 
 /* Adds the response @part_take to @result. Returns false if it is NULL. */
@@ -192,7 +203,8 @@ static void list_labels(const json_t *m, struct bytes text, struct block_list *l
     }
 }
 
-void machines_label(const struct http_request *request, struct http_answer *answer, const char *id)
+static void answer_label(
+    const struct http_request *request, struct http_answer *answer, const char *id)
 {
     const char *text = json_string_value(json_object_get(request->object, "label"));
 
@@ -221,5 +233,16 @@ void machines_label(const struct http_request *request, struct http_answer *answ
 
 void api_label_machine(const struct http_request *request, struct http_answer *answer)
 {
-    machines_label(request, answer, request->captures[0]);
+    answer_label(request, answer, request->captures[0]);
+}
+
+void api_label_holder(const struct http_request *request, struct http_answer *answer)
+{
+    char id[2 * UINT8_MAX + 1];
+    struct block_value holder;
+
+    if (blocks_read_holder(request, answer, true, &holder)) {
+        answer_label(
+            request, answer, bytes_format_hex(identifier_bytes(&holder.id), '\0', id, sizeof id));
+    }
 }

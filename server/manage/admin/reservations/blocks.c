@@ -1,3 +1,5 @@
+#include "server/manage/admin/reservations/blocks.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -5,7 +7,6 @@
 #include "server/config/values.h"
 #include "server/manage/admin/leases/no_lease.h"
 #include "server/manage/admin/leases/one_lease.h"
-#include "server/manage/admin/machines/changes.h"
 #include "server/manage/admin/reservations/block_list.h"
 #include "server/manage/admin/reservations/block_set.h"
 #include "server/manage/admin/reservations/block_value.h"
@@ -73,9 +74,11 @@ static bool find_holder(struct call *call, const struct admin_sources *sources)
     return false;
 }
 
-/* Like read_subject(), for the holder of the address in the path. */
-static bool read_holder(
-    const struct http_request *request, struct http_answer *answer, struct target *t)
+bool blocks_read_holder(
+    const struct http_request *request,
+    struct http_answer *answer,
+    bool takes_last,
+    struct block_value *ret_holder)
 {
     static const struct call_task task = { find_holder, NULL };
     struct call *call = call_new(CALL_PROPOSE); /* without quorum, the lease may be out of date */
@@ -85,7 +88,7 @@ static bool read_holder(
         (void)call_free(call);
         return false;
     }
-    s->takes_last = t->change.is_label;
+    s->takes_last = takes_last;
     call->input = s;
     call->task = &task;
     call = handler_call(request, call, CALL_WAIT_MS, answer);
@@ -93,8 +96,7 @@ static bool read_holder(
     const bool is_found = call != NULL && call->result.outcome == OUTCOME_DONE;
 
     if (is_found) {
-        t->value = s->found;
-        t->change.subject = (struct block_subject){ t->value.kind, identifier_bytes(&t->value.id) };
+        *ret_holder = s->found;
     } else if (call != NULL) {
         handler_answer_refusal(answer, call);
     }
@@ -152,15 +154,6 @@ void api_put_block(const struct http_request *request, struct http_answer *answe
     }
 }
 
-void api_block_holder(const struct http_request *request, struct http_answer *answer)
-{
-    struct target t;
-
-    if (read_block(request, answer, &t) && read_holder(request, answer, &t)) {
-        machines_block(request, answer, request->captures[0]);
-    }
-}
-
 /* Reads the body of a label. Returns false with 400 in @answer. */
 static bool read_label(
     const struct http_request *request, struct http_answer *answer, struct target *ret)
@@ -175,17 +168,6 @@ static bool read_label(
         .change = { .is_label = true, .removes = text[0] == '\0', .comment = bytes_of_text(text) },
     };
     return true;
-}
-
-void api_label_holder(const struct http_request *request, struct http_answer *answer)
-{
-    char id[2 * UINT8_MAX + 1];
-    struct target t;
-
-    if (read_label(request, answer, &t) && read_holder(request, answer, &t)) {
-        machines_label(
-            request, answer, bytes_format_hex(t.change.subject.value, '\0', id, sizeof id));
-    }
 }
 
 void api_put_label(const struct http_request *request, struct http_answer *answer)
