@@ -1,7 +1,7 @@
 // Tells why machines get no address, and offers the cure. The reasons are those of REASONS.md.
 
 import { button, h, link, to } from "./dom.js";
-import { mayChangeIn } from "./ask.js";
+import { mayChange, mayChangeIn } from "./ask.js";
 import { blockAct, machineLink, makerOf, reserve } from "./acts.js";
 import { fullPoolsText } from "./full.js";
 import { askMap } from "./map.js";
