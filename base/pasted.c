@@ -5,19 +5,17 @@
 #include "base/own.h"
 #include "base/utf8.h"
 
-static const struct {
-    uint32_t first, last;
-} blanks[] = {
-    { '\t',   '\r'   },
-    { ' ',    ' '    },
-    { 0x00a0, 0x00a0 }, /* no-break space */
-    { 0x2000, 0x200f }, /* fixed-width and zero-width spaces, direction marks */
-    { 0x2028, 0x202f }, /* line separators, bidi embeddings, narrow no-break space */
-    { 0x205f, 0x2060 }, /* mathematical space, word joiner */
-    { 0x2066, 0x2069 }, /* bidi isolates */
-    { 0x3000, 0x3000 }, /* ideographic space */
-    { 0xfeff, 0xfeff }, /* byte order mark */
-};
+static bool is_space(uint32_t code)
+{
+    return (code >= '\t' && code <= '\r') || code == ' ' || code == 0xa0 ||
+           (code >= 0x2000 && code <= 0x200a) || code == 0x202f || code == 0x205f || code == 0x3000;
+}
+
+/* A control character is an error, and the hidden ones beyond U+FEFF may end an emoji. */
+static bool is_blank(uint32_t code)
+{
+    return is_space(code) || (code >= 0x2000 && code <= 0xfeff && utf8_is_hidden(code));
+}
 
 /* Returns the length of the blank that @text begins with, or 0. */
 static size_t blank_length(struct bytes text)
@@ -26,18 +24,9 @@ static size_t blank_length(struct bytes text)
         return 0;
     }
 
-    size_t n = utf8_length(text.at, text.n);
-    uint32_t code = n > 1 ? text.at[0] & 0x7fu >> n : text.at[0];
+    const size_t n = utf8_length(text.at, text.n);
 
-    for (size_t i = 1; i < n; i++) {
-        code = code << 6 | (text.at[i] & 0x3fu);
-    }
-    for (size_t i = 0; i < ARRAY_LENGTH(blanks); i++) {
-        if (code >= blanks[i].first && code <= blanks[i].last) {
-            return n;
-        }
-    }
-    return 0;
+    return n > 0 && is_blank(utf8_code(text.at, n)) ? n : 0;
 }
 
 static struct bytes after(struct bytes text, size_t n)

@@ -116,7 +116,7 @@ def test_a_restore_tells_the_age_of_the_backup_and_keeps_its_leases(lab):
     for node in lab.nodes.values():
         shutil.rmtree(os.path.join(node.folder, "data"))
         said = run(LEASEHOLD, "snapshot", "restore", lab.backup, "--config", os.path.join(node.folder, "node.yaml"))
-        assert re.search(r"the backup is of \S+, 3 d [01] h old", said) and "missing may be: leases" in said, said
+        assert re.search(r"the backup is of \S+, 3 days( 1 h)? old", said) and "missing may be: leases" in said, said
     start_today(lab)
     assert bound_after_expiry(lab) == lab.of_trial
     lab.nodes[1].ctl("verify", "--all-nodes")

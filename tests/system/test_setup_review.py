@@ -60,7 +60,7 @@ def test_what_an_upload_leaves_open_is_asked(office):
     asked = review(page, files, answers=right)
     assert column(asked, "answer") == right
     assert [(s["ready"], s["gateway"], s["dns"], s["lease_time"]) for s in asked["subnets"]] == \
-        [(True, "192.168.1.1", "192.168.1.53, 9.9.9.9", "1 d"), (True, "", "", "2 h")]
+        [(True, "192.168.1.1", "192.168.1.53, 9.9.9.9", "1 day"), (True, "", "", "2 h")]
 
     edited = "# mine\n" + review(page, files)["settings"]
     asked = review(page, files, answers=right, settings=edited)

@@ -10,7 +10,7 @@ add_library(ctl STATIC
   common/server_file.c
   common/spawn.c
   output/disk_writes.c
-  output/duration.c
+  output/escape.c
   output/event_text.c
   output/export_file.c
   output/holds.c
@@ -23,6 +23,7 @@ add_library(ctl STATIC
   output/screen.c
   output/sql_rows.c
   output/table.c
+  output/terminal.c
   api/act.c
   api/added_reservations.c
   api/change.c

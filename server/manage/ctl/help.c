@@ -6,7 +6,7 @@
 #include "server/config/node_file.h"
 #include "server/manage/ctl/commands.h"
 #include "server/manage/ctl/dns/names.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 
 /* The width of a line, and the columns at which explanations begin. */
 enum { WIDTH = 80, OVERVIEW_COLUMN = 17, LIST_COLUMN = 24, OPTION_COLUMN = 27 };
@@ -266,7 +266,7 @@ static void print_index(void)
 void help_print_program(void)
 {
     help_print_overview(stdout);
-    if (table_terminal_width(stdout) == 0) {
+    if (terminal_width(stdout) == 0) {
         print_index();
     }
 }

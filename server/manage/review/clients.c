@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/own.h"
 #include "base/reader.h"
 #include "base/strbuf.h"
@@ -82,13 +83,10 @@ json_t *clients_format(const struct clients_addresses *a)
 
 json_t *clients_format_time(struct seconds time)
 {
-    const uint32_t s = time.value;
+    char text[DURATION_TEXT_MAX];
 
-    return seconds_is_infinite(time) ? json_string("infinite")
-           : s % DAY_S == 0          ? json_sprintf("%u d", s / DAY_S)
-           : s % HOUR_S == 0         ? json_sprintf("%u h", s / HOUR_S)
-           : s % MINUTE_S == 0       ? json_sprintf("%u min", s / MINUTE_S)
-                                     : json_sprintf("%u s", s);
+    return json_string(
+        seconds_is_infinite(time) ? "infinite" : duration_format(time.value, DURATION_EXACT, text));
 }
 
 /* Returns @pool_take, and the classes to which it is restricted. */

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "base/own.h"
+#include "base/pasted.h"
 #include "server/config/base64.h"
 #include "server/config/read_file.h"
 #include "server/config/url.h"
@@ -22,37 +23,15 @@ enum {
 
 /* --- files --- */
 
-/* Returns the length of the white space character at the start of @text, or at its end; else 0. */
-static size_t space_length(struct bytes text, bool at_end)
-{
-    /* A no-break or zero-width space comes along when a token is copied from a web page. */
-    static const char *const spaces[] = { " ", "\t", "\r", "\n", "\xc2\xa0", "\xe2\x80\x8b" };
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(spaces); i++) {
-        size_t n = strlen(spaces[i]);
-
-        if (n <= text.n && memcmp(text.at + (at_end ? text.n - n : 0), spaces[i], n) == 0) {
-            return n;
-        }
-    }
-    return 0;
-}
-
 static struct bytes first_line(struct bytes text)
 {
     size_t n = 0;
 
-    while ((n = space_length(text, false)) > 0) {
-        text = bytes_slice(text, n, text.n - n);
-    }
+    text = pasted_trim(text);
     while (n < text.n && text.at[n] != '\n' && text.at[n] != '\r') {
         n++;
     }
-    text.n = n;
-    while ((n = space_length(text, true)) > 0) {
-        text.n -= n;
-    }
-    return text;
+    return pasted_trim(bytes_slice(text, 0, n));
 }
 
 /* Returns NULL or an error. */

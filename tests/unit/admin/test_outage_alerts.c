@@ -80,7 +80,7 @@ TEST(losses_that_have_happened_are_in_the_past_tense)
 {
     assert_non_null(strstr(
         outage_of(true, 2, -HOUR, MINUTE),
-        "\nThe first client lost its address 1 h 0 min ago (2027-01-15 07:00 UTC), and the last "
+        "\nThe first client lost its address 1 h ago (2027-01-15 07:00 UTC), and the last "
         "one loses it in 1 min (2027-01-15 08:01 UTC).\n"));
     assert_non_null(strstr(outage_of(true, 2, -HOUR, -MINUTE), "the last one 1 min ago ("));
     assert_null(strstr(outage_of(true, 0, 0, 0), "its address"));
@@ -137,7 +137,7 @@ TEST(a_node_that_serves_says_whom_until_when_and_how_many_spares_are_left)
         alert_of(status),
         "no-majority\n"
         "Node 2 gives known and reserved clients their addresses, also after a reboot.\n"
-        "For reserved clients that had no running lease, the service ends in 1 h 0 min (2027-01-15 "
+        "For reserved clients that had no running lease, the service ends in 1 h (2027-01-15 "
         "09:00 UTC).\n"
         "Free addresses left for new clients: 7 in lan, 10 in lan (IPv6). Their leases end in 1 "
         "min (2027-01-15 08:01 UTC) at the latest.\n"

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/table.h"
 #include "support/test.h"
 
@@ -67,7 +68,7 @@ TEST(letters_that_a_sentence_quotes_are_letters_again)
     };
 
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-        char *text = table_sentence(rows[i].text);
+        char *text = escape_sentence(rows[i].text);
 
         assert_string_equal(text, rows[i].printed);
         free(text);

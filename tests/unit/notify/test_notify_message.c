@@ -134,7 +134,7 @@ TEST(an_unreachable_node_and_its_return)
     assert_true(n.n_items == 1 && n.items[0].node == 1 && n.items[0].state == NOTIFICATION_FIRING);
     status.members.at[0].fresh = status.networks.at[0].nodes.at[0].serving = true;
     n = next_message(60);
-    assert_string_equal(n.title, "office: attic is back, after 2 minutes");
+    assert_string_equal(n.title, "office: attic is back, after 2 min");
     assert_string_equal(n.text, "Clients in lan are served.\n");
     assert_int_equal(n.severity, NOTIFICATION_INFO);
     assert_int_equal(n.items[0].state, NOTIFICATION_RESOLVED);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/manage/admin/common/event_text.h"
@@ -40,22 +41,6 @@ static const char *title_of(const struct message_context *c, const struct strbuf
 
 /* ---- Alerts */
 
-static const char *duration_of(int64_t ms, char out[PART_MAX])
-{
-    long long s = ms / 1000;
-
-    if (s < 120) {
-        (void)snprintf(out, PART_MAX, "%lld seconds", s);
-    } else if (s < 2 * 3600) {
-        (void)snprintf(out, PART_MAX, "%lld minutes", s / 60);
-    } else if (s < 2 * 86400) {
-        (void)snprintf(out, PART_MAX, "%lld hours", s / 3600);
-    } else {
-        (void)snprintf(out, PART_MAX, "%lld days", s / 86400);
-    }
-    return out;
-}
-
 static bool is_over(const struct schedule_item *item)
 {
     return item->news == NEWS_RESOLVED || item->news == NEWS_MISSED;
@@ -65,7 +50,7 @@ static void put_headline(
     struct strbuf *t, const struct message_context *c, const struct schedule_item *item)
 {
     const struct schedule_entry *e = item->entry;
-    char duration[PART_MAX], resolved[PHRASE_MAX];
+    char duration[DURATION_TEXT_MAX], resolved[PHRASE_MAX];
     const char *title = e->alert.title;
 
     if (!is_over(item)) {
@@ -80,7 +65,10 @@ static void put_headline(
         strbuf_printf(t, "Resolved: %s", title);
     }
     if (!e->is_inherited && !e->alert.is_start_unknown) {
-        strbuf_printf(t, ", after %s", duration_of(e->seen_ms - e->began_ms, duration));
+        strbuf_printf(
+            t,
+            ", after %s",
+            duration_format((e->seen_ms - e->began_ms) / 1000, DURATION_ROUGH, duration));
     }
 }
 

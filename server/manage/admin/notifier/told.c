@@ -25,20 +25,8 @@ static long long failed_node_of(const json_t *event)
 /* Returns whether @a says why @node, which runs, leaves the clients of @network to a backup. */
 static bool is_reason(const struct notify_alert *a, long long node, const char *network)
 {
-    static const enum alert_kind kinds[] = {
-        ALERT_IS_NODE_BEHIND,     ALERT_IS_NODE_STALLED,     ALERT_IS_DISK_NEARLY_FULL,
-        ALERT_IS_DISK_HANGS,      ALERT_IS_NO_INTERFACE,     ALERT_IS_LINK_DOWN,
-        ALERT_IS_LINK_CLOSED,     ALERT_IS_LINK_MISPLACED,   ALERT_IS_LINK_FILTERED,
-        ALERT_IS_CLIENTS_UNHEARD, ALERT_IS_REQUESTS_BLOCKED,
-    };
-
-    bool is_listed = false;
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
-        is_listed |= strcmp(alert_spec(kinds[i])->kind, a->kind) == 0;
-    }
-    return is_listed && a->node == node && network[0] != '\0' &&
-           (a->network[0] == '\0' || strcmp(a->network, network) == 0);
+    return alert_spec(alert_kind_named(a->kind))->leaves_clients_to_backup && a->node == node &&
+           network[0] != '\0' && (a->network[0] == '\0' || strcmp(a->network, network) == 0);
 }
 
 static enum schedule_told better_of(

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/own.h"
 #include "server/manage/admin/common/phrase.h"
 #include "server/manage/admin/status/advice.h"
@@ -48,26 +49,9 @@ void alerts_set_flag(struct alerts *a, const char *key, bool flag)
 
 void alerts_set_span(struct alerts *a, const char *key, long long seconds)
 {
-    static const struct {
-        long long seconds;
-        const char *name;
-    } units[] = {
-        { 1,        "s"     },
-        { 60,       "min"   },
-        { 3600,     "h"     },
-        { 86400,    "days"  },
-        { 31557600, "years" },
-    };
+    char text[DURATION_TEXT_MAX];
 
-    unsigned i = 0;
-
-    while (i + 1 < ARRAY_LENGTH(units) && seconds >= 2 * units[i + 1].seconds) {
-        i++;
-    }
-
-    const long long n = (seconds + units[i].seconds / 2) / units[i].seconds;
-
-    set_value(a, key, json_sprintf("%lld %s", n, units[i].name));
+    set_value(a, key, json_string(duration_format(seconds, DURATION_ROUGH, text)));
 }
 
 /* Returns the expansion of @pattern, or NULL if it is NULL or expands to nothing. */

@@ -112,14 +112,15 @@ struct alert_spec {
 
     enum alert_delay delay;
     enum alert_tone tone;
-    unsigned identity;      /* ALERT_ANY_NODE and the like */
-    bool is_critical;       /* otherwise a warning */
-    bool is_emergency;      /* it gets a red panel */
-    bool is_intended;       /* advice on a chosen state: `status --check` ignores it */
-    bool names_failover;    /* its default effect says which nodes stand in */
-    bool keeps_effect;      /* a warning whose effect is also true without quorum */
-    bool needs_quorum;      /* not sent without quorum, whose own message covers it */
-    bool is_about_receiver; /* not sent to the receiver that is its subject */
+    unsigned identity;             /* ALERT_ANY_NODE and the like */
+    bool is_critical;              /* otherwise a warning */
+    bool is_emergency;             /* it gets a red panel */
+    bool is_intended;              /* advice on a chosen state: `status --check` ignores it */
+    bool names_failover;           /* its default effect says which nodes stand in */
+    bool keeps_effect;             /* a warning whose effect is also true without quorum */
+    bool needs_quorum;             /* not sent without quorum, whose own message covers it */
+    bool leaves_clients_to_backup; /* it says why a node that runs does not answer */
+    bool is_about_receiver;        /* not sent to the receiver that is its subject */
 };
 
 const struct alert_spec *alert_spec(enum alert_kind kind);

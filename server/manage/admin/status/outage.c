@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/dhcp/exchange/lending.h"
@@ -423,14 +424,13 @@ static void put_time(
 {
     bool is_past = at_ms <= now.ms;
     long long minutes = (is_past ? now.ms - at_ms : at_ms - now.ms) / MINUTE_MS;
+    char span[DURATION_TEXT_MAX];
 
     strbuf_printf(t, "%s", is_past ? "" : "in ");
     if (minutes == 0) {
         strbuf_printf(t, "less than a minute");
-    } else if (minutes < 60) {
-        strbuf_printf(t, "%lld min", minutes);
     } else {
-        strbuf_printf(t, "%lld h %lld min", minutes / 60, minutes % 60);
+        strbuf_printf(t, "%s", duration_format(minutes * 60, DURATION_NEAR, span));
     }
     strbuf_printf(t, "%s (", is_past ? " ago" : "");
     advice_put_time(t, status, at_ms, WITH_DATE);

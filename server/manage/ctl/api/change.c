@@ -13,7 +13,7 @@
 #include "server/manage/admin/leases/address.h"
 #include "server/manage/ctl/api/find_node.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 
 /* Prints @text with each {name} replaced by that member of the response. */
 static void print_filled(const json_t *answer, const char *text)
@@ -58,10 +58,10 @@ static void print_done(const struct ctl_line *line, json_t *answer, const char *
         (long long)json_integer_value(json_object_get(answer, "index")));
     /* Any other note says when the address is free. */
     if (free_at != NULL && (is_revoked || json_object_get(answer, "note") == NULL)) {
-        char time[TABLE_TIME_MAX];
-        bool is_terminal = table_terminal_width(stdout) > 0;
+        char time[TERMINAL_TIME_MAX];
+        bool is_terminal = terminal_width(stdout) > 0;
 
-        (void)printf("the address is free at %s\n", table_time(free_at, is_terminal, time));
+        (void)printf("the address is free at %s\n", terminal_time(free_at, is_terminal, time));
     }
     ctl_warn_of_lagging(line, answer);
 }

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "server/manage/ctl/api/pages.h"
+#include "server/manage/ctl/output/terminal.h"
 
 enum { LISTING_COLUMNS_MAX = 10 };
 
@@ -53,7 +54,7 @@ int ctl_list(const struct ctl_line *line, const struct listing_kind *kind)
     const int exit = pages_read(line, &pages);
 
     if (exit == CTL_DONE && kind->last_yields && format == TABLE_HUMAN) {
-        table_yield_last(p.table, table_terminal_width(stdout));
+        table_yield_last(p.table, terminal_width(stdout));
     }
     if (exit == CTL_DONE) {
         table_show(p.table, format);

@@ -9,7 +9,7 @@
 #include "base/monotonic.h"
 #include "base/own.h"
 #include "base/strbuf.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 #include "server/services/outbound/secret.h"
 
@@ -275,7 +275,7 @@ static void print_problems(const json_t *body, const char *file)
         } else {
             (void)snprintf(prefix, sizeof prefix, "%.500s:%lld:%lld: ", file, line, column);
         }
-        table_print_error(prefix, text == NULL ? "" : text);
+        escape_print_error(prefix, text == NULL ? "" : text);
     }
 }
 
@@ -298,13 +298,13 @@ static void print_judgement(const json_t *body, size_t n_told)
     const json_t *warnings = json_object_get(body, "warnings");
 
     for (size_t i = n_told; i < json_array_size(harms); i++) {
-        table_print_error("leasehold: harmful: ", member_text(json_array_get(harms, i), "text"));
+        escape_print_error("leasehold: harmful: ", member_text(json_array_get(harms, i), "text"));
     }
     for (size_t i = 0; i < json_array_size(warnings); i++) {
         const json_t *warning = json_array_get(warnings, i);
 
         if (!is_harm(body, warning)) {
-            table_print_error("leasehold: warning: ", member_text(warning, "text"));
+            escape_print_error("leasehold: warning: ", member_text(warning, "text"));
         }
     }
 }
@@ -330,7 +330,7 @@ static int refuse(const struct node_response *answer, const char *file)
         print_problems(answer->body, file);
     }
     (void)snprintf(status, sizeof status, "the node answered with status %ld", answer->status);
-    table_print_error("leasehold: ", detail == NULL ? status : detail);
+    escape_print_error("leasehold: ", detail == NULL ? status : detail);
     print_judgement(answer->body, 1); /* the detail has the first harm */
     if (node_finds_harm(answer->body)) {
         (void)ctl_fail(0, "if that is what you want, add --force");

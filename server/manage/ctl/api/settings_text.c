@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "server/config/read_file.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 
 bool ctl_read_text(const char *path, uint8_t **ret_text, size_t *ret_n)
 {
@@ -21,7 +21,7 @@ void ctl_print_problems(const struct config_problems *problems, const char *path
     char line[PROBLEM_LINE_MAX];
 
     for (unsigned i = 0; i < problems_kept(problems); i++) {
-        table_print_error("", problem_format(&problems->list[i], path, line));
+        escape_print_error("", problem_format(&problems->list[i], path, line));
     }
     (void)ctl_fail(0, "%s: %u %s", path, problems->n, problems->n == 1 ? "error" : "errors");
 }
@@ -34,7 +34,7 @@ void ctl_print_notes(const struct config_problems *notes, const char *path)
         struct config_problem note = { .at = notes->list[i].at };
 
         (void)snprintf(note.text, sizeof note.text, "note: %.310s", notes->list[i].text);
-        table_print_error("", problem_format(&note, path, line));
+        escape_print_error("", problem_format(&note, path, line));
     }
     if (notes->n > problems_kept(notes)) {
         (void)fprintf(stderr, "%s: and %u more notes\n", path, notes->n - problems_kept(notes));

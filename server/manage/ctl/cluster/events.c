@@ -7,8 +7,10 @@
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/api/where_query.h"
 #include "server/manage/ctl/common/pause.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/event_text.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 
 /* `leasehold events`: lists past events, or follows new ones by polling the node. */
 
@@ -112,14 +114,14 @@ static bool add_rows(struct table *t, const json_t *events)
 static void print_line(const json_t *event)
 {
     json_t *when = event_time(event);
-    char time[TABLE_TIME_MAX];
+    char time[TERMINAL_TIME_MAX];
     json_t *what = event_about(event);
-    char *text = table_text(json_string_value(what));
+    char *text = escape_text(json_string_value(what));
 
     (void)printf(
         "%lld  %s  %s  node %lld  %s\n",
         (long long)json_integer_value(json_object_get(event, "sequence")),
-        table_time(json_string_value(when), table_terminal_width(stdout) > 0, time),
+        terminal_time(json_string_value(when), terminal_width(stdout) > 0, time),
         json_string_value(json_object_get(event, "kind")),
         (long long)json_integer_value(json_object_get(event, "node")),
         text == NULL ? "" : text);

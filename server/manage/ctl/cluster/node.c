@@ -5,6 +5,7 @@
 #include "base/strbuf.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/output/member_name.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 /* `leasehold node list`: the members of the cluster with their role, state and log position. */
@@ -141,7 +142,7 @@ int ctl_node_list(const struct ctl_line *line)
         .member = "nodes",
         .headings = headings,
         .n_columns = ARRAY_LENGTH(headings),
-        .cells = format == TABLE_HUMAN && table_terminal_width(stdout) > 0 ? named_cells : cells,
+        .cells = format == TABLE_HUMAN && terminal_width(stdout) > 0 ? named_cells : cells,
     };
 
     return ctl_list(line, &kind);

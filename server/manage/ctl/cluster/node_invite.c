@@ -6,6 +6,7 @@
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/cluster/node_replace.h"
 #include "server/manage/ctl/output/json_out.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 /* `leasehold node invite` and `node invitations`: create and list join tokens. */
@@ -38,7 +39,7 @@ int ctl_node_invite(const struct ctl_line *line)
 {
     const bool replaces = line->values[CTL_OPTION_REPLACE] != NULL;
     struct node_response answer;
-    char end[TABLE_TIME_MAX], name[MEMBER_NAME_MAX];
+    char end[TERMINAL_TIME_MAX], name[MEMBER_NAME_MAX];
     int exit = replaces ? invite_successor(line, &answer) : ctl_call_route(line, NULL, &answer);
 
     if (exit != CTL_DONE) {
@@ -58,8 +59,7 @@ int ctl_node_invite(const struct ctl_line *line)
             stderr,
             "Run this on the new %s, or paste it into its set-up page. It works once, until %s.\n",
             role_of(answer.body),
-            table_time(
-                member_text(answer.body, "expires_at"), table_terminal_width(stderr) > 0, end));
+            terminal_time(member_text(answer.body, "expires_at"), terminal_width(stderr) > 0, end));
         (void)printf("leasehold join %s\n", member_text(answer.body, "token"));
     }
     node_response_deinit(&answer);

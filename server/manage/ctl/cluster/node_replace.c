@@ -7,8 +7,8 @@
 
 #include "server/config/values.h"
 #include "server/manage/ctl/cluster/recover.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/member_name.h"
-#include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/settings/settings.h"
 #include "server/services/json/member.h"
 
@@ -63,7 +63,7 @@ static int check_partner(const struct ctl_line *line, const json_t *partner, con
 
 static void print_plan(const json_t *status, const json_t *partner, const char *name)
 {
-    char *address = table_text(member_text(partner, "address"));
+    char *address = escape_text(member_text(partner, "address"));
     size_t i = 0;
     json_t *member = NULL;
 

@@ -5,8 +5,8 @@
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/cluster/shared_section.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
 
 /* `leasehold notify`: adds and lists the cluster's receivers, and has a node test its own. */
 
@@ -56,7 +56,7 @@ static void print_result(const json_t *receiver)
         error != NULL     ? error
         : warning != NULL ? warning
                           : "");
-    char *shown = line == NULL ? NULL : table_sentence(json_string_value(line));
+    char *shown = line == NULL ? NULL : escape_sentence(json_string_value(line));
 
     (void)puts(shown == NULL ? "out of memory" : shown);
     free(shown);

@@ -7,6 +7,7 @@
 #include "server/manage/ctl/output/json_out.h"
 #include "server/manage/ctl/output/member_name.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 /*
@@ -222,7 +223,7 @@ int ctl_probe(const struct ctl_line *line)
     }
     r.rows = json_array();
     exit = probe_networks(&r, answer.body, line->n_arguments > 0 ? line->arguments[0] : NULL);
-    if (format == TABLE_HUMAN && table_terminal_width(stdout) > 0) {
+    if (format == TABLE_HUMAN && terminal_width(stdout) > 0) {
         name_nodes(r.rows, answer.body);
     }
     node_response_deinit(&answer);

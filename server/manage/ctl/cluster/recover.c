@@ -3,12 +3,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/duration.h"
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/find_node.h"
 #include "server/manage/ctl/common/pause.h"
-#include "server/manage/ctl/output/duration.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/manage/ctl/settings/settings.h"
 #include "server/services/json/member.h"
 
@@ -42,7 +43,7 @@ int recover_get_plan(const struct ctl_line *line, struct node_response *ret_stat
         exit = get_state(line, false, ret_state);
     }
     if (exit == CTL_DONE && member_text(ret_state->body, "obstacle")[0] != '\0') {
-        table_print_error("leasehold: ", member_text(ret_state->body, "obstacle"));
+        escape_print_error("leasehold: ", member_text(ret_state->body, "obstacle"));
         node_response_deinit(ret_state);
         return CTL_REFUSED;
     }
@@ -59,7 +60,7 @@ static bool is_for_now(const struct ctl_line *line)
 static void print_window(const json_t *state, const json_t *recovery)
 {
     const long long window_s = member_number(recovery, "window_s");
-    char window[CTL_DURATION_MAX], probes[CTL_DURATION_MAX];
+    char window[DURATION_TEXT_MAX], probes[DURATION_TEXT_MAX];
 
     (void)printf(
         "It keeps all leases and settings that it has. Nothing is lost, unless the other nodes\n"
@@ -69,8 +70,9 @@ static void print_window(const json_t *state, const json_t *recovery)
         "address from them in that time, and answers no ARP request or ping, may lose it.\n",
         member_text(recovery, "window_from"),
         window_s > 0 ? member_text(recovery, "window_until") : "now",
-        window_s > 0 ? ctl_format_duration(window_s, window) : "this host's clock is behind",
-        ctl_format_duration(member_number(recovery, "probes_s"), probes));
+        window_s > 0 ? duration_format(window_s, DURATION_NEAR, window)
+                     : "this host's clock is behind",
+        duration_format(member_number(recovery, "probes_s"), DURATION_NEAR, probes));
     if (member_is_true(state, "ipv6")) {
         (void)puts(
             "So are IPv6 addresses. A delegated prefix is protected only if its router answers\n"
@@ -90,7 +92,7 @@ static bool is_witness(const struct ctl_line *line)
 
 static void print_other_cluster(const json_t *state)
 {
-    char *kept = table_text(member_text(state, "kept"));
+    char *kept = escape_text(member_text(state, "kept"));
 
     if (kept != NULL && kept[0] != '\0') {
         (void)printf(
@@ -136,7 +138,7 @@ static void print_plan(const struct ctl_line *line, const json_t *state)
             : "Two clusters would give out the same addresses, so all other nodes must be off.");
     json_array_foreach(json_object_get(next, "absent"), i, node)
     {
-        char *address = table_text(member_text(node, "address"));
+        char *address = escape_text(member_text(node, "address"));
 
         (void)printf(
             "  %s at %s\n",
@@ -145,7 +147,7 @@ static void print_plan(const struct ctl_line *line, const json_t *state)
         free(address);
     }
     if (member_text(state, "risk")[0] != '\0') {
-        table_print_paragraph(member_text(state, "risk"), 0);
+        terminal_print_paragraph(member_text(state, "risk"), 0);
     }
 }
 

@@ -3,15 +3,15 @@
 
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/cluster/shared_section.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
 #include "server/services/json/member.h"
 
 /* `leasehold sign-in`: sets and shows the cluster's identity provider, and has a node test it. */
 
 static void print_line(const char *name, const char *mark, const char *text)
 {
-    char *shown = table_sentence(text);
+    char *shown = escape_sentence(text);
 
     (void)printf("%s: %s%s\n", name, mark, shown == NULL ? "out of memory" : shown);
     free(shown);

@@ -10,6 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/duration.h"
 #include "base/err.h"
 #include "base/file.h"
 #include "base/own.h"
@@ -22,9 +23,8 @@
 #include "server/manage/ctl/cluster/as_owner.h"
 #include "server/manage/ctl/cluster/snapshot_roles.h"
 #include "server/manage/ctl/cluster/snapshot_secrets.h"
-#include "server/manage/ctl/output/duration.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
 #include "storage/state/recluster.h"
 #include "storage/store_backup.h"
 
@@ -48,7 +48,7 @@ struct node_file *ctl_read_node_file(const char *path)
         for (unsigned i = 0; i < problems_kept(problems); i++) {
             char line[PROBLEM_LINE_MAX];
 
-            table_print_error("", problem_format(&problems->list[i], path, line));
+            escape_print_error("", problem_format(&problems->list[i], path, line));
         }
     }
     if (file == NULL && node_home_hidden_by(path) != NULL) {
@@ -264,9 +264,10 @@ int ctl_snapshot_inspect(const struct ctl_line *line)
 /* Prints the age of the backup, and which changes the restored cluster may therefore lack. */
 static void print_age(const char *saved_at, long long age_s)
 {
-    char age[CTL_DURATION_MAX];
+    char age[DURATION_TEXT_MAX];
 
-    (void)printf("the backup is of %s, %s old\n", saved_at, ctl_format_duration(age_s, age));
+    (void)printf(
+        "the backup is of %s, %s old\n", saved_at, duration_format(age_s, DURATION_NEAR, age));
     (void)printf(
         "its running leases are held for at least one lease time from the new cluster's start\n"
         "missing may be: leases, reservations, blocks and settings from after the backup\n"

@@ -3,8 +3,9 @@
 #include "server/config/read_file.h"
 #include "server/manage/admin/http/api.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/manage/ctl/settings/settings.h"
 #include "server/services/json/member.h"
 
@@ -16,7 +17,7 @@ static void print_value(const char *before, const json_t *value)
 {
     char *dumped = json_is_string(value) ? NULL : json_dumps(value, JSON_ENCODE_ANY);
     const char *raw = dumped != NULL ? dumped : json_string_value(value);
-    char *text = raw == NULL ? NULL : table_text(raw);
+    char *text = raw == NULL ? NULL : escape_text(raw);
 
     (void)printf("%s%s", before, text == NULL ? "" : text);
     free(text);
@@ -71,10 +72,10 @@ static void print_counts(const char *title, const json_t *result)
 static void print_plan(const struct ctl_line *line, const json_t *plan)
 {
     const json_t *changes = json_object_get(plan, "changes");
-    char time[TABLE_TIME_MAX];
+    char time[TERMINAL_TIME_MAX];
 
     print_value("a backup of the cluster ", json_object_get(plan, "cluster"));
-    (void)printf(", of %s\n", table_time(member_text(plan, "saved_at"), true, time));
+    (void)printf(", of %s\n", terminal_time(member_text(plan, "saved_at"), true, time));
     if (member_is_true(plan, "foreign")) {
         (void)puts("warning: it is of another cluster, or older than the restore of this one");
     }

@@ -5,7 +5,9 @@
 #include "server/config/values.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/common/command.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/sql_rows.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 #include "server/services/json/rows.h"
 
@@ -36,7 +38,7 @@ static int report_truncated(const json_t *response, size_t n_rows, uint64_t limi
 
         (void)snprintf(
             prefix, sizeof prefix, "leasehold: the result is incomplete after %zu rows: ", n_rows);
-        table_print_error(prefix, member_text(response, "detail"));
+        escape_print_error(prefix, member_text(response, "detail"));
         return CTL_REFUSED;
     }
     if (is_export) {
@@ -78,7 +80,7 @@ static int conclude(struct sql_rows *rows, uint64_t limit, bool is_export)
 int ctl_sql(const struct ctl_line *line)
 {
     struct sql_rows rows = { .to = stdout,
-                             .width = table_terminal_width(stdout),
+                             .width = terminal_width(stdout),
                              .held_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT) };
     uint64_t limit = ROWS_MAX;
     const char *given = line->values[CTL_OPTION_LIMIT];

@@ -8,6 +8,7 @@
 #include "server/manage/ctl/cluster/snapshot_secrets.h"
 #include "server/manage/ctl/common/command.h"
 #include "server/manage/ctl/common/pause.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/event_text.h"
 #include "server/manage/ctl/output/holds.h"
 #include "server/manage/ctl/output/member_name.h"
@@ -16,6 +17,7 @@
 #include "server/manage/ctl/output/refused.h"
 #include "server/manage/ctl/output/screen.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/manage/ctl/settings/settings_outdated.h"
 #include "server/services/json/member.h"
 #include "server/services/json/real.h"
@@ -30,7 +32,7 @@ static void print_section(struct table *t)
     if (t != NULL) {
         (void)putchar('\n');
         table_wrap_last(t);
-        table_print(t, stdout, table_terminal_width(stdout));
+        table_print(t, stdout, terminal_width(stdout));
     }
     (void)table_free(t);
 }
@@ -56,7 +58,7 @@ static void print_level(const json_t *s, bool is_brief)
 
 static void print_config(const json_t *s)
 {
-    char *path = table_text(member_text(s, "config_file"));
+    char *path = escape_text(member_text(s, "config_file"));
 
     if (path != NULL && path[0] != '\0') {
         (void)printf("configured by %s\n", path);
@@ -159,7 +161,7 @@ static const char *text_at(const json_t *list, size_t i)
 
 static void print_line(const char *text)
 {
-    char *clean = table_text(text);
+    char *clean = escape_text(text);
 
     (void)puts(clean == NULL ? "" : clean);
     free(clean);
@@ -175,9 +177,9 @@ static void print_verdict(const json_t *s, const char *where)
     if (is_news) {
         print_line(member_text(verdict, "headline"));
     }
-    table_print_paragraph(member_text(verdict, "clients"), 0);
+    terminal_print_paragraph(member_text(verdict, "clients"), 0);
     if (member_text(verdict, "outlook")[0] != '\0') {
-        table_print_paragraph(member_text(verdict, "outlook"), 0);
+        terminal_print_paragraph(member_text(verdict, "outlook"), 0);
     }
     if (!is_news) {
         print_line(member_text(verdict, "headline"));
@@ -193,20 +195,20 @@ static void print_alert_steps(const json_t *alert)
     const json_t *steps = json_object_get(alert, "steps");
     bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
     int column = printf("\n%-*s", ALERT_COLUMN, is_critical ? "CRITICAL" : "warning") - 1;
-    char since[TABLE_TIME_MAX];
+    char since[TERMINAL_TIME_MAX];
 
-    table_print_paragraph(member_text(alert, "title"), column);
+    terminal_print_paragraph(member_text(alert, "title"), column);
     (void)printf("%*s", column, "");
-    table_print_paragraph(member_text(alert, "text"), column);
+    terminal_print_paragraph(member_text(alert, "text"), column);
     if (member_text(alert, "since")[0] != '\0') {
         (void)printf(
-            "%*ssince %s\n", column, "", table_time(member_text(alert, "since"), true, since));
+            "%*ssince %s\n", column, "", terminal_time(member_text(alert, "since"), true, since));
     }
     for (size_t i = 0; i < json_array_size(details); i++) {
-        table_print_paragraph(text_at(details, i), printf("%*s", column, ""));
+        terminal_print_paragraph(text_at(details, i), printf("%*s", column, ""));
     }
     for (size_t i = 0; i < json_array_size(steps); i++) {
-        table_print_paragraph(text_at(steps, i), printf("%*s- ", column, ""));
+        terminal_print_paragraph(text_at(steps, i), printf("%*s- ", column, ""));
     }
 }
 
@@ -216,7 +218,8 @@ static void print_followers(const json_t *alerts, size_t cause)
         const json_t *a = json_array_get(alerts, i), *follows = json_object_get(a, "follows");
 
         if (json_is_integer(follows) && json_integer_value(follows) == (json_int_t)cause) {
-            table_print_paragraph(member_text(a, "title"), printf("%*salso: ", ALERT_COLUMN, ""));
+            terminal_print_paragraph(
+                member_text(a, "title"), printf("%*salso: ", ALERT_COLUMN, ""));
         }
     }
 }
@@ -492,7 +495,7 @@ static void add_pool(struct table *t, const json_t *pool)
 /* A terminal gets only the fullest pools if there are many. A pipe gets all. */
 static void print_pools(const json_t *s)
 {
-    const bool is_terminal = table_terminal_width(stdout) > 0;
+    const bool is_terminal = terminal_width(stdout) > 0;
     const char *const names[] = {
         "POOL", "", "SIZE", "USED", "RESERVED", "FREE", "SPARE", "FREEING"
     };
@@ -550,7 +553,7 @@ static void print_status(const void *data)
     const struct shown *shown = data;
     const json_t *s = shown->status;
     const bool is_brief =
-        table_terminal_width(stdout) > 0 && shown->line->values[CTL_OPTION_VERBOSE] == NULL;
+        terminal_width(stdout) > 0 && shown->line->values[CTL_OPTION_VERBOSE] == NULL;
 
     print_verdict(s, "below");
     print_alerts(s, is_brief);
@@ -598,7 +601,7 @@ static int show(const struct ctl_line *line, enum table_format format)
 static int watch(const struct ctl_line *line, enum table_format format)
 {
     while (!ferror(stdout)) {
-        if (table_terminal_width(stdout) > 0) {
+        if (terminal_width(stdout) > 0) {
             (void)fputs("\033[H\033[2J", stdout); /* cursor home, clear screen */
         }
         (void)show(line, format);
@@ -649,7 +652,7 @@ static int check(const struct ctl_line *line)
         json_array_foreach(alerts, i, a)
         {
             if (grade_of(a) == grade) {
-                char *text = table_text(member_text(a, "text"));
+                char *text = escape_text(member_text(a, "text"));
 
                 (void)printf("; %s", text == NULL ? "" : text);
                 free(text);

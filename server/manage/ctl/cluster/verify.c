@@ -3,16 +3,18 @@
 
 #include "base/own.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
 #include "server/manage/ctl/output/member_name.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 /* `leasehold verify`: checks a node's database, and compares the digests of all members. */
 
 static void print_database(const json_t *answer)
 {
-    char *finding = table_text(member_text(answer, "finding"));
+    char *finding = escape_text(member_text(answer, "finding"));
 
     (void)printf(
         "database of this node at index %lld: ",
@@ -59,7 +61,7 @@ static bool check_members(const struct ctl_line *line, const json_t *answer, boo
     json_t *m = NULL;
     struct node_response status = { .status = 0 };
 
-    if (prints && table_terminal_width(stdout) > 0) { /* for the names */
+    if (prints && terminal_width(stdout) > 0) { /* for the names */
         (void)node_get_status(ctl_socket(line), NODE_QUIET, &status);
     }
     json_array_foreach(json_object_get(answer, "members"), i, m)
@@ -81,7 +83,7 @@ static bool check_members(const struct ctl_line *line, const json_t *answer, boo
     }
     node_response_deinit(&status);
     if (t != NULL) {
-        table_print(t, stdout, table_terminal_width(stdout));
+        table_print(t, stdout, terminal_width(stdout));
         (void)puts("the lease history is not compared: the digest does not cover it");
     }
     (void)table_free(t);

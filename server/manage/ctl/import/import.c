@@ -7,9 +7,9 @@
 #include "server/manage/ctl/import/import_notes.h"
 #include "server/manage/ctl/import/import_set.h"
 #include "server/manage/ctl/output/disk_writes.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/export_file.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
 
 /* `leasehold import`: converts the configuration of another DHCP server to a network.yaml. */
 
@@ -37,7 +37,7 @@ static void print_problems(const struct config_problems *problems, const char *p
     char line[PROBLEM_LINE_MAX];
 
     for (unsigned i = 0; i < problems_kept(problems); i++) {
-        table_print_error("", problem_format(&problems->list[i], path, line));
+        escape_print_error("", problem_format(&problems->list[i], path, line));
     }
     (void)ctl_fail(0, "next step: correct these in %s, then leasehold settings check", path);
 }

@@ -8,7 +8,7 @@
 
 #include "base/strbuf.h"
 #include "server/manage/admin/reservations/reservation_csv.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 
 enum { LINE_MAX_BYTES = 2048 };
@@ -24,7 +24,7 @@ __attribute__((format(printf, 2, 3))) static void say(
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
 
-    char *escaped = table_sentence(text);
+    char *escaped = escape_sentence(text);
 
     (void)fprintf(ctl_is_interactive(line) ? stdout : stderr, "%s\n", escaped ? escaped : "");
     free(escaped);

@@ -17,7 +17,7 @@
 #include "server/manage/ctl/api/settings_text.h"
 #include "server/manage/ctl/import/import_ask.h"
 #include "server/manage/ctl/import/import_notes.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 
 enum { NAMES_MAX = 500 }; /* octets of the list of names in an error message */
@@ -92,7 +92,7 @@ int import_check_maps(const struct plan *plan, const struct import_options *opti
         strbuf_printf(&list, "%s%s", list.n == 0 ? "; it has: " : ", ", m->name);
     }
 
-    char *shown = table_text(names);
+    char *shown = escape_text(names);
 
     for (unsigned i = 0; i < options->n_map; i++) {
         if (!options->map_used[i]) {

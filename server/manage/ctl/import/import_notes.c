@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 
 enum { LINES_MAX = 8 }; /* line numbers listed after a note; more are only counted */
 
@@ -102,7 +102,7 @@ static void print_sentence(const struct sentence *s, struct report to)
 {
     const struct plan_note *note = s->notes[0];
     char *whole = to.has_advice ? advised(note) : NULL;
-    char *text = table_sentence(whole == NULL ? note->text : whole);
+    char *text = escape_sentence(whole == NULL ? note->text : whole);
 
     (void)fprintf(stderr, "%s", note->file == NULL ? to.path : note->file);
     if (note->line > 0) {
@@ -197,7 +197,7 @@ json_t *import_note_list(const struct plan *p)
 
     for (const struct plan_note *n = p->notes; n != NULL; n = n->next) {
         char *whole = advised(n);
-        char *text = table_text(whole == NULL ? n->text : whole);
+        char *text = escape_text(whole == NULL ? n->text : whole);
         json_t *note = json_pack(
             "{s:I, s:s, s:s}",
             "line",

@@ -9,7 +9,7 @@
 #include "server/config/url.h"
 #include "server/config/yaml_out.h"
 #include "server/manage/ctl/init/init_answers.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 
 #define SECRET_URL_FILE "notify.url"
 #define EXPECTED                                                                                \
@@ -118,7 +118,7 @@ static bool parse(struct init *i, const char *yaml)
         free(section);
     }
     for (unsigned k = 0; r == WALK_INVALID && k < problems_kept(problems); k++) {
-        table_print_error("leasehold: ", problems->list[k].text);
+        escape_print_error("leasehold: ", problems->list[k].text);
     }
     free(problems);
     return r == 0;

@@ -19,8 +19,8 @@
 #include "server/manage/ctl/init/init_notify.h"
 #include "server/manage/ctl/init/init_web.h"
 #include "server/manage/ctl/init/init_witness.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
 
 #define STARTED_FILE "node.yaml.started"
 
@@ -78,7 +78,7 @@ void init_show_problems(const struct config_problems *problems, const char *file
     char line[PROBLEM_LINE_MAX];
 
     for (unsigned i = 0; i < problems_kept(problems); i++) {
-        table_print_error("", problem_format(&problems->list[i], file, line));
+        escape_print_error("", problem_format(&problems->list[i], file, line));
     }
 }
 

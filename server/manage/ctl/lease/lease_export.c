@@ -10,8 +10,8 @@
 #include "server/manage/ctl/api/settings_text.h"
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/lease/lease_pages.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/export_file.h"
-#include "server/manage/ctl/output/table.h"
 #include "server/services/json/member.h"
 
 /* `leasehold lease export`. The formats of other servers are in server/import/export. */
@@ -41,7 +41,7 @@ static bool write_csv(struct lease_export *e, const json_t *lease)
     for (unsigned i = 0; names[i] != NULL; i++) {
         const json_t *value = json_object_get(lease, names[i]);
         char *text = json_is_integer(value) ? json_dumps(value, JSON_ENCODE_ANY)
-                                            : table_text(member_text(lease, names[i]));
+                                            : escape_text(member_text(lease, names[i]));
 
         if (text == NULL) {
             return false;

@@ -10,7 +10,7 @@
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/api/settings_text.h"
 #include "server/manage/ctl/import/import_file.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
 #include "server/services/json/member.h"
 
@@ -197,7 +197,7 @@ static void take_result(struct import_run *run, struct row *row, const json_t *r
         row->disposition = DISPOSITION_SAME;
     } else {
         free(row->detail);
-        row->detail = table_text(detail == NULL ? "refused" : detail);
+        row->detail = escape_text(detail == NULL ? "refused" : detail);
     }
 }
 

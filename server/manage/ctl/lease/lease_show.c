@@ -5,8 +5,9 @@
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/common/command.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 
 /* `leasehold lease show`: prints one lease. */
 
@@ -18,7 +19,7 @@ static bool is_time(const char *key)
 
 static void print_lease(const json_t *lease)
 {
-    bool is_terminal = table_terminal_width(stdout) > 0;
+    bool is_terminal = terminal_width(stdout) > 0;
     const char *key = NULL;
     json_t *value = NULL;
 
@@ -27,12 +28,12 @@ static void print_lease(const json_t *lease)
         size_t n = strlen(key);
         bool is_for_programs =
             (n > 3 && strcmp(key + n - 3, "_ms") == 0) || strncmp(key, "address_", 8) == 0;
-        char *text = json_is_string(value) ? table_text(json_string_value(value)) : NULL;
+        char *text = json_is_string(value) ? escape_text(json_string_value(value)) : NULL;
 
         if (!is_for_programs && text != NULL && is_time(key)) {
-            char time[TABLE_TIME_MAX];
+            char time[TERMINAL_TIME_MAX];
 
-            (void)printf("%-14s %s\n", key, table_time(text, is_terminal, time));
+            (void)printf("%-14s %s\n", key, terminal_time(text, is_terminal, time));
         } else if (!is_for_programs && text != NULL) {
             (void)printf("%-14s %s\n", key, text);
         } else if (!is_for_programs && json_is_integer(value)) {

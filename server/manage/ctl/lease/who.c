@@ -7,9 +7,11 @@
 #include "base/own.h"
 #include "server/manage/ctl/api/find_node.h"
 #include "server/manage/ctl/api/node_client.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/event_text.h"
 #include "server/manage/ctl/output/refused.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 /* `leasehold who`: the lease history of an address or client, and why a client got no address. */
@@ -40,7 +42,7 @@ static const char *read_at(const char *text, char out[AT_MAX])
     if (text != NULL && strcmp(text, "now") == 0) {
         return instant_format((struct instant){ (int64_t)time(NULL) * 1000 + 999 }, out);
     }
-    if (n > 0 && text[n] == '\0' && table_terminal_width(stdout) > 0) {
+    if (n > 0 && text[n] == '\0' && terminal_width(stdout) > 0) {
         (void)fprintf(stderr, "note: %s has no zone and is read as UTC\n", text);
     }
     for (int is_summer = 0; is_summer < 2 && n > 0 && text[n] == ' '; is_summer++) {
@@ -140,7 +142,7 @@ static void print_gap(const struct ctl_line *line, const json_t *gap)
             last);
     }
     (void)fflush(stdout);
-    table_print_error("note: ", text == NULL ? reason : json_string_value(text));
+    escape_print_error("note: ", text == NULL ? reason : json_string_value(text));
     json_decref(text);
     json_decref(from);
     json_decref(until);
@@ -153,7 +155,7 @@ static void print_gaps(const struct ctl_line *line, const json_t *gaps, bool is_
         print_gap(line, json_array_get(gaps, i));
     }
     if (!is_past && json_array_size(gaps) > 1) {
-        table_print_error("note: ", "the SQL view history_gaps has the earlier gaps");
+        escape_print_error("note: ", "the SQL view history_gaps has the earlier gaps");
     }
 }
 
@@ -300,7 +302,7 @@ static void print_refused(
         format != TABLE_HUMAN,
         has_leases || json_array_size(refused) > 0);
     if (!is_past && is_empty(answer)) {
-        table_print_error(
+        escape_print_error(
             "note: ", "no lease is known, and no node has refused it in the last 24 hours");
     }
 }
@@ -326,7 +328,7 @@ static const char *only_holder(const json_t *rows)
 
 static void print_fact(const char *title, const json_t *value)
 {
-    char *text = json_is_string(value) ? table_text(json_string_value(value)) : NULL;
+    char *text = json_is_string(value) ? escape_text(json_string_value(value)) : NULL;
 
     if (text != NULL) {
         (void)printf("%-8s %s\n", title, text);
@@ -494,7 +496,7 @@ static void print_answer(
     print_gaps(line, json_object_get(answer->body, "gaps"), is_past);
     if (json_is_true(json_object_get(answer->body, "truncated"))) {
         (void)fflush(stdout);
-        table_print_error(
+        escape_print_error(
             "note: ", "there are more leases; raise --limit, or narrow the search, as with --at");
     }
 }

@@ -1,8 +1,8 @@
 #include "server/manage/ctl/output/disk_writes.h"
 
+#include "base/duration.h"
 #include "server/dhcp/policy/times.h"
 #include "server/manage/ctl/common/command.h"
-#include "server/manage/ctl/output/duration.h"
 
 enum {
     RENEWAL_KB = 12,      /* measured: docs/SIZING.md */
@@ -61,7 +61,7 @@ static void consider_network(struct shortest *s, const struct network *n)
 void ctl_note_disk_writes(const struct settings *settings)
 {
     struct shortest s = { .t1 = { SHORT_T1_S } };
-    char lease[CTL_DURATION_MAX];
+    char lease[DURATION_TEXT_MAX];
 
     for (unsigned i = 0; i < settings->n_networks; i++) {
         consider_network(&s, &settings->networks[i]);
@@ -78,7 +78,7 @@ void ctl_note_disk_writes(const struct settings *settings)
         "day; on flash memory, choose a longer lease-time",
         (int)s.network->name.n,
         (const char *)s.network->name.at,
-        ctl_format_duration(s.lease.value, lease),
+        duration_format(s.lease.value, DURATION_NEAR, lease),
         CLIENTS,
         kilobytes / 1e6);
 }

@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "base/ip6.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 json_t *row_time(const json_t *row, const char *key)
@@ -54,7 +55,7 @@ json_t *row_name(const json_t *row)
 
 static json_t *fields_of(const json_t *row)
 {
-    char *text = table_sentence(member_text(row, "fields"));
+    char *text = escape_sentence(member_text(row, "fields"));
     json_t *fields = json_string(text == NULL ? "" : text);
 
     free(text);
@@ -88,18 +89,18 @@ json_t *event_about(const json_t *row)
 
 bool event_has_words(const json_t *row)
 {
-    return table_terminal_width(stdout) > 0 && member_text(row, "text")[0] != '\0';
+    return terminal_width(stdout) > 0 && member_text(row, "text")[0] != '\0';
 }
 
 void event_print_words(const json_t *row)
 {
-    char time[TABLE_TIME_MAX];
+    char time[TERMINAL_TIME_MAX];
     json_t *words = json_sprintf("%s (%s)", member_text(row, "text"), member_text(row, "kind"));
     int column = printf(
         "%5lld  %s  ",
         (long long)json_integer_value(json_object_get(row, "sequence")),
-        table_time(member_text(row, "at"), true, time));
+        terminal_time(member_text(row, "at"), true, time));
 
-    table_print_paragraph(words == NULL ? "" : json_string_value(words), column);
+    terminal_print_paragraph(words == NULL ? "" : json_string_value(words), column);
     json_decref(words);
 }

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/duration.h"
 #include "server/config/settings_file.h"
-#include "server/manage/ctl/output/duration.h"
 #include "server/manage/ctl/output/member_name.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 static bool is_pair(const json_t *holds, const char *state)
@@ -17,7 +17,7 @@ static bool is_pair(const json_t *holds, const char *state)
 static void print_serve(const json_t *status, const json_t *holds)
 {
     const json_t *spares = json_object_get(status, "spares");
-    char headroom[CTL_DURATION_MAX];
+    char headroom[DURATION_TEXT_MAX];
     long long n_left = 0;
 
     for (size_t i = 0; i < json_array_size(spares); i++) {
@@ -30,7 +30,7 @@ static void print_serve(const json_t *status, const json_t *holds)
     }
     (void)printf(
         "without quorum: would serve within a headroom of %s, with %lld spares\n",
-        ctl_format_duration(member_number(holds, "headroom_s"), headroom),
+        duration_format(member_number(holds, "headroom_s"), DURATION_NEAR, headroom),
         n_left);
 }
 
@@ -46,7 +46,7 @@ static void print_renew(size_t n_renew, size_t n_serve)
 static void print_pair(const json_t *holds)
 {
     if (is_pair(holds, "suggested")) {
-        table_print_paragraph(
+        terminal_print_paragraph(
             "to serve alone with no time limit, also after a power cut, set "
             "pair-serves-alone: yes; in return, " SETTINGS_PAIR_PRICE,
             0);
@@ -61,14 +61,14 @@ static void print_pair(const json_t *holds)
 
 static void print_wait(const json_t *status, const json_t *node, long long n_closed)
 {
-    char until[TABLE_TIME_MAX], name[MEMBER_NAME_MAX];
+    char until[TERMINAL_TIME_MAX], name[MEMBER_NAME_MAX];
 
     (void)printf(
         "unused addresses that wait for %s: %lld",
         member_name(status, member_number(node, "node"), name),
         n_closed);
     if (member_text(node, "until")[0] != '\0') {
-        (void)printf(", until %s", table_time(member_text(node, "until"), true, until));
+        (void)printf(", until %s", terminal_time(member_text(node, "until"), true, until));
     } else if (member_is_true(node, "removed")) { /* no alert names it */
         (void)printf(
             "; it was removed, so if it is wiped, run leasehold node off %lld",

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 
 int ctl_print_json(json_t *value_take)
 {
@@ -25,7 +25,7 @@ json_t *ctl_problem_list(const struct config_problems *problems)
 
     for (unsigned i = 0; i < problems_kept(problems); i++) {
         const struct config_problem *p = &problems->list[i];
-        char *text = table_text(p->text);
+        char *text = escape_text(p->text);
 
         (void)json_array_append_new(
             list,

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 
 static const json_t *row_in(const json_t *list, long long node)
@@ -27,7 +27,7 @@ static const json_t *row_of(const json_t *status, long long node)
 
 const char *member_name(const json_t *status, long long node, char out[MEMBER_NAME_MAX])
 {
-    char *clean = table_text(member_text(row_of(status, node), "name"));
+    char *clean = escape_text(member_text(row_of(status, node), "name"));
 
     if (clean != NULL && clean[0] != '\0') {
         (void)snprintf(out, MEMBER_NAME_MAX, "%s", clean);

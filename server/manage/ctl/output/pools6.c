@@ -5,6 +5,7 @@
 #include "base/ip6.h"
 #include "base/own.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 enum { ON_SCREEN = 20 };
@@ -50,7 +51,7 @@ void pools6_print(const json_t *pools)
 {
     static const char *const names[] = { "POOL", "NETWORK", "GIVES", "SIZE", "USED", "FREE" };
     size_t n = json_array_size(pools);
-    size_t n_shown = n > ON_SCREEN && table_terminal_width(stdout) > 0 ? ON_SCREEN : n;
+    size_t n_shown = n > ON_SCREEN && terminal_width(stdout) > 0 ? ON_SCREEN : n;
     json_t **sorted = calloc(n + 1, sizeof(json_t *));
     struct table *t = n == 0 || sorted == NULL ? NULL : table_new(names, ARRAY_LENGTH(names));
 

@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/event_text.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
 static json_t *client_of(const json_t *row)
@@ -73,7 +75,7 @@ void refused_print(const json_t *list, bool is_after_more)
     if (is_after_more) {
         (void)putchar('\n');
     }
-    table_print(t, stdout, table_terminal_width(stdout));
+    table_print(t, stdout, terminal_width(stdout));
     print_reasons(list);
     (void)table_free(t);
 }
@@ -95,7 +97,7 @@ void refused_print_notes(const json_t *list)
             member_text(row, "network"),
             member_text(row, "text"),
             member_text(row, "next"));
-        table_print_error("note: ", text);
+        escape_print_error("note: ", text);
     }
 }
 
@@ -113,10 +115,10 @@ void refused_print_waits(const json_t *list, bool are_notes, bool is_after_more)
             member_text(row, "address"),
             member_text(row, "text"),
             member_text(row, "next"));
-        char *text = line == NULL ? NULL : table_text(json_string_value(line));
+        char *text = line == NULL ? NULL : escape_text(json_string_value(line));
 
         if (text != NULL && are_notes) {
-            table_print_error("note: ", json_string_value(line));
+            escape_print_error("note: ", json_string_value(line));
         } else if (text != NULL) {
             (void)printf("%s%s\n", is_after_more && i == 0 ? "\n" : "", text);
         }

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/own.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 
 enum { LINE_TEXT_MAX = 2048 };
@@ -19,7 +19,7 @@ void review_text_line(const char *format, ...)
     (void)vsnprintf(line, sizeof line, format, arguments);
     va_end(arguments);
 
-    char *escaped = table_text(line);
+    char *escaped = escape_text(line);
 
     (void)puts(escaped == NULL ? "" : escaped);
     free(escaped);

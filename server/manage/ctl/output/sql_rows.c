@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 #include "server/services/json/real.h"
 
@@ -34,7 +35,7 @@ static bool make_table(struct sql_rows *s)
     for (size_t i = 0; s->names != NULL && i < n; i++) {
         const char *name = json_string_value(json_array_get(columns_of(s), i));
 
-        s->names[i] = name == NULL ? NULL : table_text(name);
+        s->names[i] = name == NULL ? NULL : escape_text(name);
         if (s->names[i] == NULL) {
             return false;
         }

@@ -1,28 +1,22 @@
 #include "server/manage/ctl/output/table.h"
 
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <time.h>
-#include <unistd.h>
-#include <wchar.h>
 
 #include "base/array.h"
 #include "base/ip.h"
 #include "base/own.h"
-#include "base/printable.h"
-#include "base/utf8.h"
 #include "server/manage/admin/reservations/csv_write.h"
 #include "server/manage/ctl/common/command.h"
+#include "server/manage/ctl/output/escape.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/real.h"
 
 enum {
     GAP = 2,       /* between columns */
     NARROWEST = 8, /* a column is not narrowed below this */
-    WIDTH_DEFAULT = 80,
     MAC_LENGTH = 17,
-    LETTER_MAX = 8, /* a UTF-8 character, or "\\xff", and a NUL */
 };
 
 struct table {
@@ -77,124 +71,7 @@ struct table *table_free(struct table *t)
     return NULL;
 }
 
-/* Returns the length of the first character of @text, or 0 if it is not UTF-8. Needs no locale. */
-static size_t read_letter(const char *text, uint32_t *ret_letter)
-{
-    size_t n = utf8_length((const uint8_t *)text, strnlen(text, 4));
-
-    *ret_letter = n == 0 ? 0 : utf8_code((const uint8_t *)text, n);
-    return n;
-}
-
-/* Writes the first character of @text to @out, escaped if necessary. Returns the bytes consumed. */
-static size_t print_letter(const char *text, char out[LETTER_MAX])
-{
-    uint32_t letter = 0;
-    size_t n = read_letter(text, &letter);
-
-    if (n <= 1 || utf8_is_hidden(letter)) {
-        (void)printable(bytes_of(text, 1), out, LETTER_MAX);
-        return 1;
-    }
-    memcpy(out, text, n);
-    out[n] = '\0';
-    return n;
-}
-
-char *table_text(const char *text)
-{
-    char *out = malloc(strlen(text) * 4 + 1);
-    char letter[LETTER_MAX];
-    char *end = out;
-
-    while (out != NULL && *text != '\0') {
-        if (*text >= ' ' && *text <= '~' && *text != '\\') { /* fast path: plain ASCII */
-            *end++ = *text++;
-            continue;
-        }
-        text += print_letter(text, letter);
-        end = stpcpy(end, letter);
-    }
-    if (out != NULL) {
-        *end = '\0';
-    }
-    return out;
-}
-
-/* Returns the non-ASCII octet whose escape, like "\\xc3", begins @text; or 0. */
-static unsigned char escaped_octet(const char *text)
-{
-    char digits[3] = "";
-    char *end = digits;
-    unsigned long octet = 0;
-
-    if (text[0] == '\\' && text[1] == 'x' && text[2] != '\0') {
-        memcpy(digits, text + 2, 2);
-        octet = strtoul(digits, &end, 16);
-    }
-    return end == digits + 2 && octet >= 0x80 ? (unsigned char)octet : 0;
-}
-
-char *table_sentence(const char *text)
-{
-    char *out = malloc(strlen(text) * 4 + 1);
-    char *plain = strdup(text);
-    char letter[LETTER_MAX];
-    char *end = plain;
-
-    for (const char *at = text; plain != NULL && *at != '\0'; end++) {
-        unsigned char octet = escaped_octet(at);
-
-        if (octet != 0) {
-            *end = (char)octet;
-            at += 4;
-        } else {
-            *end = *at++;
-        }
-    }
-    if (plain != NULL && out != NULL) {
-        char *to = out;
-
-        *end = '\0';
-        for (const char *at = plain; *at != '\0'; to = stpcpy(to, letter)) {
-            if (*at == '\\') { /* already escaped by printable() */
-                (void)strcpy(letter, "\\");
-                at++;
-            } else {
-                at += print_letter(at, letter);
-            }
-        }
-        *to = '\0';
-    }
-    free(plain);
-    return out;
-}
-
-void table_print_error(const char *prefix, const char *sentence)
-{
-    char *text = table_sentence(sentence);
-
-    (void)fprintf(stderr, "%s%s\n", prefix, text == NULL ? "out of memory" : text);
-    free(text);
-}
-
 /* --- times --- */
-
-const char *table_time(const char *text, bool is_local, char *out)
-{
-    struct tm utc = { .tm_isdst = 0 };
-    struct tm local;
-    const char *rest =
-        strptime(text, text[strcspn(text, " T")] == 'T' ? "%Y-%m-%dT%T" : "%Y-%m-%d %T", &utc);
-    time_t seconds = rest == NULL ? -1 : timegm(&utc);
-
-    if (!is_local || seconds < 0 || rest[strspn(rest, ".0123456789Z")] != '\0' ||
-        localtime_r(&seconds, &local) == NULL ||
-        strftime(out, TABLE_TIME_MAX, "%F %T %Z", &local) == 0) {
-        (void)snprintf(out, TABLE_TIME_MAX, "%s", text);
-    }
-    return out;
-}
 
 /* Returns true if the column with the heading @name holds times. */
 static bool is_of_times(const char *name)
@@ -213,12 +90,12 @@ static bool is_of_times(const char *name)
 /* Converts the columns with times to local time. */
 static void localise(const struct table *t)
 {
-    char local[TABLE_TIME_MAX];
+    char local[TERMINAL_TIME_MAX];
 
     for (unsigned c = 0; c < t->n_columns; c++) {
         for (size_t r = 0; r < t->n_rows && is_of_times(t->names[c]); r++) {
             struct cell *cell = &t->cells[r * t->n_columns + c];
-            char *text = cell->text == NULL ? NULL : strdup(table_time(cell->text, true, local));
+            char *text = cell->text == NULL ? NULL : strdup(terminal_time(cell->text, true, local));
 
             if (text != NULL) {
                 free(cell->text);
@@ -236,7 +113,7 @@ static char *cell_text(const json_t *value)
         return strdup("");
     }
     if (json_is_string(value)) {
-        return table_text(json_string_value(value));
+        return escape_text(json_string_value(value));
     }
     dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SHORT_REALS);
 
@@ -273,67 +150,15 @@ static const struct cell *cell_at(const struct table *t, size_t row, unsigned co
     return &t->cells[row * t->n_columns + column];
 }
 
-/* Returns how many bytes of @text fit into @width terminal columns, and sets *@ret_taken to the
- * columns they take. Most CJK characters take two, and combining accents none. */
-static size_t fitting(const char *text, unsigned width, unsigned *ret_taken)
-{
-    unsigned taken = 0;
-    size_t at = 0;
-
-    while (text[at] != '\0') {
-        uint32_t letter = 0;
-        size_t n = read_letter(text + at, &letter);
-        int letter_width = n == 0 ? -1 : wcwidth((wchar_t)letter);
-
-        if (letter_width < 0) { /* not a character in this locale */
-            n = n == 0 ? 1 : n;
-            letter_width = 1;
-        }
-        if (taken + (unsigned)letter_width > width) {
-            break;
-        }
-        taken += (unsigned)letter_width;
-        at += n;
-    }
-    *ret_taken = taken;
-    return at;
-}
-
-static unsigned width_of(const char *text)
-{
-    unsigned width = 0;
-
-    (void)fitting(text, UINT_MAX, &width);
-    return width;
-}
-
-void table_print_paragraph(const char *text, int column)
-{
-    char *plain = table_text(text);
-    int width = (int)table_terminal_width(stdout), at = column;
-
-    for (char *rest = plain; rest != NULL;) {
-        const char *word = strsep(&rest, " ");
-
-        if (width > 0 && at > column && at + 1 + (int)width_of(word) > width) {
-            at = printf("\n%*s", column, "") - 1;
-        }
-        (void)printf("%s%s", at > column ? " " : "", word);
-        at += (at > column) + (int)width_of(word);
-    }
-    (void)putchar('\n');
-    free(plain);
-}
-
 /* Widens the columns for the headings and for the present rows. */
 static void measure(const struct table *t)
 {
     for (unsigned c = 0; c < t->n_columns; c++) {
         struct column *column = &t->columns[c];
 
-        column->width = column->width == 0 ? width_of(t->names[c]) : column->width;
+        column->width = column->width == 0 ? terminal_width_of(t->names[c]) : column->width;
         for (size_t r = 0; r < t->n_rows; r++) {
-            unsigned n = width_of(cell_at(t, r, c)->text);
+            unsigned n = terminal_width_of(cell_at(t, r, c)->text);
 
             column->width = n > column->width ? n : column->width;
         }
@@ -369,8 +194,8 @@ static unsigned narrowest(const struct table *t, unsigned column, unsigned width
     for (size_t r = 0; r < t->n_rows && least < width; r++) {
         const char *text = cell_at(t, r, column)->text;
 
-        if (width_of(text) > least && (is_address(text) || is_time(text))) {
-            least = width_of(text);
+        if (terminal_width_of(text) > least && (is_address(text) || is_time(text))) {
+            least = terminal_width_of(text);
         }
     }
     return least;
@@ -433,7 +258,7 @@ void table_yield_last(struct table *t, unsigned width)
 void table_offer_last(struct table *t, enum table_format format)
 {
     const unsigned n = t->n_columns - 1;
-    const unsigned width = format == TABLE_HUMAN ? table_terminal_width(stdout) : 0;
+    const unsigned width = format == TABLE_HUMAN ? terminal_width(stdout) : 0;
     bool has_text = false;
 
     for (size_t row = 0; width > 0 && row < t->n_rows; row++) {
@@ -466,10 +291,10 @@ static void print_cell(FILE *to, const char *text, unsigned width, bool is_last)
 {
     unsigned n = 0;
 
-    if (text[fitting(text, width, &n)] == '\0') {
+    if (text[terminal_fitting(text, width, &n)] == '\0') {
         (void)fputs(text, to);
     } else {
-        const size_t n_fitting = fitting(text, width - 3, &n);
+        const size_t n_fitting = terminal_fitting(text, width - 3, &n);
         const size_t n_bytes = before_address(text, n_fitting);
 
         (void)fprintf(to, "%.*s...", (int)n_bytes, text);
@@ -485,7 +310,7 @@ static void print_wrapped(FILE *to, const char *text, unsigned column, unsigned 
 {
     unsigned taken = 0;
 
-    for (size_t n = 0; text[n = fitting(text, width, &taken)] != '\0';) {
+    for (size_t n = 0; text[n = terminal_fitting(text, width, &taken)] != '\0';) {
         const char *space = memrchr(text, ' ', n + 1);
 
         space = space == NULL ? strchr(text, ' ') : space;
@@ -500,7 +325,7 @@ static void print_wrapped(FILE *to, const char *text, unsigned column, unsigned 
 
 static void print_heading(const struct table *t, FILE *to)
 {
-    const bool has_colour = table_has_colour(to);
+    const bool has_colour = terminal_has_colour(to);
 
     (void)fputs(has_colour ? "\033[1m" : "", to);
     for (unsigned c = 0; c < t->n_columns; c++) {
@@ -529,7 +354,7 @@ static void print_records(const struct table *t, FILE *to, unsigned width)
     unsigned indent = 0;
 
     for (unsigned c = 0; c < t->n_columns; c++) {
-        indent = width_of(t->names[c]) > indent ? width_of(t->names[c]) : indent;
+        indent = terminal_width_of(t->names[c]) > indent ? terminal_width_of(t->names[c]) : indent;
     }
 
     const unsigned rest = width > indent + GAP ? width - indent - GAP : 1;
@@ -608,31 +433,7 @@ void table_flush(struct table *t, FILE *to, enum table_format format)
     drop_rows(t);
 }
 
-/* --- terminal and options --- */
-
-/* While screen_is_filled_by() counts lines, the stream `stdout` has no descriptor. */
-static int descriptor_of(FILE *to)
-{
-    return to == stdout ? STDOUT_FILENO : fileno(to);
-}
-
-unsigned table_terminal_width(FILE *to)
-{
-    struct winsize size = { .ws_col = 0 };
-
-    if (isatty(descriptor_of(to)) == 0) {
-        return 0;
-    }
-    return ioctl(descriptor_of(to), TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col
-                                                                               : WIDTH_DEFAULT;
-}
-
-bool table_has_colour(FILE *to)
-{
-    const char *no_colour = getenv("NO_COLOR");
-
-    return isatty(descriptor_of(to)) != 0 && (no_colour == NULL || no_colour[0] == '\0');
-}
+/* --- options --- */
 
 bool table_format_of(const struct ctl_line *line, enum table_format *ret_format)
 {
@@ -659,6 +460,6 @@ void table_show(const struct table *t, enum table_format format)
     if (format == TABLE_CSV) {
         table_print_csv(t, stdout);
     } else {
-        table_print(t, stdout, table_terminal_width(stdout));
+        table_print(t, stdout, terminal_width(stdout));
     }
 }

@@ -50,36 +50,10 @@ void table_rehearse(struct table *t);
 /* Prints to standard output: as CSV for TABLE_CSV, else as a table that fits the terminal. */
 void table_show(const struct table *t, enum table_format format);
 
-/* Returns the width of the terminal at @to, or 0 if it is not a terminal. */
-unsigned table_terminal_width(FILE *to);
-
-/* Returns true if @to is a terminal and NO_COLOR is not set. */
-bool table_has_colour(FILE *to);
-
-enum { TABLE_TIME_MAX = 64 };
-
-/*
- * Converts a UTC time from the API or from row_time() to local time if @is_local:
- * "2026-01-02 04:04:05 CET". Otherwise, and for other text like "never", it copies the text.
- * Returns @out, which has TABLE_TIME_MAX bytes.
- */
-const char *table_time(const char *text, bool is_local, char *out);
-
-/* Returns a malloc()ed copy of @text with unprintable characters escaped; NULL: out of memory. */
-char *table_text(const char *text);
-
-/* Like table_text(), for a message in which printable() or log_text() has already escaped UTF-8:
- * printable characters are restored. table_print_error() prints that on standard error. */
-char *table_sentence(const char *text);
-void table_print_error(const char *prefix, const char *sentence);
-
-/* Prints @text escaped and word-wrapped, indented to @column, where the cursor already is. */
-void table_print_paragraph(const char *text, int column);
-
+/* Reads --format and --json. Returns false after printing an error. */
 struct ctl_line;
 bool table_format_of(const struct ctl_line *line, enum table_format *ret_format);
 
-/* Reads --format and --json. Returns false after printing an error. */
 /* Continues the last column on further lines, where it would be cut. */
 void table_wrap_last(struct table *t);
 

@@ -8,8 +8,8 @@
 #include "server/manage/ctl/api/where_query.h"
 #include "server/manage/ctl/import/import_ask.h"
 #include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/review_text.h"
-#include "server/manage/ctl/output/table.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
 #include "server/services/json/member.h"
 
@@ -107,7 +107,7 @@ static void print_row_errors(const struct csv_import *in)
 
     (void)snprintf(prefix, sizeof prefix, "%.500s: ", in->path);
     for (size_t i = 0; i < json_array_size(notes); i++) {
-        table_print_error(prefix, json_string_value(json_array_get(notes, i)));
+        escape_print_error(prefix, json_string_value(json_array_get(notes, i)));
     }
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *result = json_array_get(results, i);
@@ -116,7 +116,7 @@ static void print_row_errors(const struct csv_import *in)
         if (detail != NULL && member_is_true(result, "removes")) {
             (void)snprintf(
                 prefix, sizeof prefix, "%.16s is not removed: ", member_text(result, "id"));
-            table_print_error(prefix, detail);
+            escape_print_error(prefix, detail);
         } else if (detail != NULL) {
             (void)snprintf(
                 prefix,
@@ -125,7 +125,7 @@ static void print_row_errors(const struct csv_import *in)
                 in->path,
                 member_number(result, "line"),
                 strcmp(member_text(result, "outcome"), "stale") == 0 ? "left out" : "refused");
-            table_print_error(prefix, detail);
+            escape_print_error(prefix, detail);
         }
     }
 }
@@ -137,8 +137,8 @@ static void print_changes(FILE *to, const json_t *result)
 
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *change = json_array_get(changes, i);
-        char *old = table_text(member_text(change, "old"));
-        char *new = table_text(member_text(change, "new"));
+        char *old = escape_text(member_text(change, "old"));
+        char *new = escape_text(member_text(change, "new"));
 
         (void)fprintf(
             to,

@@ -9,8 +9,8 @@
 #include "server/manage/admin/common/undo.h"
 #include "server/manage/ctl/api/node_client.h"
 #include "server/manage/ctl/import/import_file.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
-#include "server/manage/ctl/output/table.h"
 
 /* Imports reservations like leases: a dry run first, and then the real requests. The node applies
  * each request in one turn of its loop. */
@@ -41,7 +41,7 @@ static void print_remark(
     const char *remark)
 {
     char address[IP4_TEXT_MAX];
-    char *text = table_text(remark);
+    char *text = escape_text(remark);
 
     (void)fprintf(
         stderr,

@@ -8,7 +8,8 @@
 #include <unistd.h>
 
 #include "server/manage/ctl/api/node_client.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
+#include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 #include "server/services/json/rows.h"
 
@@ -34,7 +35,7 @@ const char *ctl_name_file(
 /* Prints @before and the escaped @text, unless @text is empty. */
 static void print_text(FILE *to, const char *before, const char *text)
 {
-    char *safe = text == NULL || text[0] == '\0' ? NULL : table_text(text);
+    char *safe = text == NULL || text[0] == '\0' ? NULL : escape_text(text);
 
     if (safe != NULL) {
         (void)fprintf(to, "%s%s", before, safe);
@@ -45,7 +46,7 @@ static void print_text(FILE *to, const char *before, const char *text)
 static void print_changes(FILE *to, const json_t *undoes)
 {
     long long n_shown = 0;
-    char time[TABLE_TIME_MAX];
+    char time[TERMINAL_TIME_MAX];
     size_t i = 0;
     json_t *one = NULL;
 
@@ -55,7 +56,7 @@ static void print_changes(FILE *to, const json_t *undoes)
             to,
             "  version %lld, %s",
             member_number(one, "version"),
-            table_time(member_text(one, "applied_at"), isatty(fileno(to)) == 1, time));
+            terminal_time(member_text(one, "applied_at"), isatty(fileno(to)) == 1, time));
         print_text(to, ", by ", member_text(one, "author"));
         print_text(to, ", from ", member_text(one, "file"));
         print_text(to, ": ", member_text(one, "comment"));

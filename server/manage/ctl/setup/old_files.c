@@ -11,7 +11,7 @@
 #include "server/manage/ctl/import/import_notes.h"
 #include "server/manage/ctl/import/import_set.h"
 #include "server/manage/ctl/lease/lease_import.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
 
 /* Each import takes what it can. */
@@ -52,7 +52,7 @@ int old_files_check(const struct old_files *f)
             (void)snprintf(line, sizeof line, ":%u", file->refusal_line);
         }
         if (file->refusal != NULL) {
-            char *cause = table_sentence(file->refusal);
+            char *cause = escape_sentence(file->refusal);
 
             exit = ctl_fail(CTL_REFUSED, "%s%s: %s", file->name, line, cause == NULL ? "" : cause);
             free(cause);

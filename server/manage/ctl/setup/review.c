@@ -11,7 +11,7 @@
 #include "server/manage/ctl/api/settings_text.h"
 #include "server/manage/ctl/init/home.h"
 #include "server/manage/ctl/init/init_answers.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/setup/question.h"
 #include "server/manage/ctl/setup/review_notes.h"
 #include "server/manage/ctl/setup/router_commands.h"
@@ -78,7 +78,7 @@ static void warn_of_settings(json_t *warnings, const struct settings_file *file,
 
     for (unsigned i = 0; is_known && i < problems_kept(notes); i++) {
         const struct config_problem *note = problems_at(notes, i);
-        char *sentence = table_sentence(note->text);
+        char *sentence = escape_sentence(note->text);
 
         warn(
             warnings,
@@ -125,7 +125,7 @@ static void warn_of_router(
 static void ask_about_refused(json_t *questions, const struct import_file *file)
 {
     json_t *place = review_notes_place(file->name, file->refusal_line);
-    char *cause = table_sentence(file->refusal);
+    char *cause = escape_sentence(file->refusal);
 
     (void)json_array_append_new(
         questions,

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
 
 /* The report has what exceeds these. */
@@ -42,7 +42,7 @@ static bool has_room(struct collection *c, const char *text)
 static void add_note(struct collection *c, const struct plan_note *note, const char *file)
 {
     const char *kind = note->kind == PLAN_LEFT_OUT ? "Not imported: " : "";
-    char *sentence = table_sentence(note->text);
+    char *sentence = escape_sentence(note->text);
     json_t *text = json_sprintf("%s%s", kind, sentence == NULL ? "" : sentence);
     const char *key = text == NULL ? "" : json_string_value(text);
     const char *before = member_text(c->places, key);

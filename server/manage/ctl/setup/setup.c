@@ -12,7 +12,7 @@
 #include "server/manage/ctl/init/init_answers.h"
 #include "server/manage/ctl/init/init_notify.h"
 #include "server/manage/ctl/init/init_pair.h"
-#include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/settings/settings.h"
 #include "server/manage/ctl/setup/founding.h"
 #include "server/manage/ctl/setup/review_terminal.h"
@@ -224,7 +224,7 @@ static int ask_about_harm(const struct ctl_line *line, struct switch_over *order
     int exit = CTL_DONE;
 
     for (size_t i = 0; i < json_array_size(harms); i++) {
-        table_print_error("leasehold: harmful: ", member_text(json_array_get(harms, i), "text"));
+        escape_print_error("leasehold: harmful: ", member_text(json_array_get(harms, i), "text"));
     }
     if (json_array_size(harms) > 0) {
         order->accepts_harm = ctl_confirm(stdin, "start with these settings?", false);
