@@ -284,14 +284,15 @@ SELECT
     b.put_at_wall AS put_at_ms,
     iif(b.class IS NULL, 'command', 'file') AS origin,
     b.class,
+    CAST(b.network AS TEXT) AS network,
+    b.block_id,
     CAST(CASE b.kind
         WHEN 'address' THEN (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id
                 AND b.n >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length))
             FROM subnet AS s WHERE s.id <= b.n ORDER BY s.id DESC LIMIT 1)
         WHEN 'address6' THEN (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id AND b.value <= s.last_n)
             FROM subnet6 AS s WHERE s.first_n <= b.value ORDER BY s.first_n DESC LIMIT 1)
-        ELSE b.network END AS TEXT) AS network,
-    b.block_id
+        END AS TEXT) AS address_network
 FROM (
     SELECT *, lower(hex(value)) AS hex,
         put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall,
