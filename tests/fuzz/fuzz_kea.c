@@ -7,8 +7,10 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/monotonic.h"
 #include "fuzz.h"
 #include "server/config/settings_file.h"
+#include "server/dhcp/exchange/exchange.h"
 #include "server/manage/admin/http/http.h"
 #include "server/manage/admin/leases/cache.h"
 #include "support/cluster.h"
@@ -43,6 +45,7 @@ static const char settings[] =
 
 static char database[DIR_PATH_MAX + 16];
 static struct query_gate gate;
+static struct exchanges *exchanges;
 static struct calls *calls;
 static struct lease_cache *leases;
 static struct http *http;
@@ -83,6 +86,12 @@ static void bind6(const char *text)
     });
 }
 
+static struct instant now(void *data)
+{
+    (void)data;
+    return (struct instant){ monotonic_ms() };
+}
+
 static void end(void)
 {
     calls_stop(calls);
@@ -91,6 +100,7 @@ static void end(void)
     http = http_free(http);
     leases = lease_cache_free(leases);
     calls = calls_free(calls);
+    exchanges = exchanges_free(exchanges);
     cluster_deinit(&cluster);
 }
 
@@ -119,8 +129,14 @@ static void begin(void)
     bind6("2001:db8::6/128");
     bind6("2001:db8:8000::/56");
 
+    const struct proposer_ops proposer = proposer_ops_of(cluster.nodes[0].replica);
+    const struct exchange_ops no_packets = { .monotonic = now };
+
+    require(exchanges_new(&exchanges, cluster.nodes[0].store, &proposer, &no_packets) == 0);
+
     const struct admin_sources sources = { .store = cluster.nodes[0].store,
-                                           .replica = cluster.nodes[0].replica };
+                                           .replica = cluster.nodes[0].replica,
+                                           .exchanges = exchanges };
 
     (void)snprintf(database, sizeof database, "%s/leases.db", cluster.nodes[0].dir);
     require(calls_new(&calls, &cluster.loop, &sources) == 0);

@@ -262,6 +262,8 @@ TEST(a_foreign_node_stops_only_a_node_that_has_had_no_quorum_since_its_start)
 
     const uint32_t partner = 2 - tested;
 
+    append_two(); /* the log proves only what stands before its last entries */
+    wait_until(has_lease, &(unsigned){ 1 });
     cluster_stop(&cluster, 1 - tested);
     replica_found_foreign(replica(), partner);
     assert_true(view().is_signed_on);

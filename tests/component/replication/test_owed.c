@@ -132,7 +132,7 @@ TEST(what_its_leader_had_applied_is_known_to_be_committed_when_the_database_is_g
     start_alone();
     applied = store_applied_index(alone->store);
     rollback_fill_status(alone, &s);
-    assert_true(applied < 10);
+    assert_in_range(applied, end_of_log() - 3, end_of_log() - 1);
     assert_in_range(s.reached.committed, end_of_log() - 3, end_of_log() - 1);
     assert_int_equal(s.reached.committed_term, guard_log_term(&alone->raft, s.reached.committed));
 }
