@@ -12,7 +12,7 @@ leasehold_notify_secrets: {}
 # The settings: a file on the control node, which each run applies. With false, it only begins a new cluster.
 leasehold_settings: network.yaml
 leasehold_apply_settings: true
-# True: apply them even if the change is harmful, or set up while another DHCP server answers. Give it for one run, with -e.
+# True: apply them even if the change is harmful. Give it for one run, with -e.
 leasehold_force: false
 # Reservations: a CSV file in UTF-8 on the control node, which each run imports. If it is empty, there is none.
 leasehold_reservations: ""

@@ -54,8 +54,7 @@
     - name: Run the set-up
       ansible.builtin.command:
         argv: "{{ ['leasehold', 'setup', '/etc/leasehold/first-settings.yaml', '--cluster-name', leasehold_cluster,
-          '--interface', leasehold_interface] + (['--force'] if leasehold_force | bool else [])
-          + (['--password-file', '/dev/stdin'] if leasehold_admin_password | length else []) }}"
+          '--interface', leasehold_interface] + (['--password-file', '/dev/stdin'] if leasehold_admin_password | length else []) }}"
         stdin: "{{ leasehold_admin_password }}"
       register: leasehold_setup
       failed_when: false
