@@ -33,7 +33,7 @@ static void try_filter(const char *text)
 {
     static const struct {
         const char *name;
-        enum where_list lists;
+        unsigned lists;
     } keys[] = {
 
 #define KEY(id, name, form, lists, expected) { name, lists },
@@ -47,7 +47,7 @@ static void try_filter(const char *text)
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
         struct where w = { .n = 0 };
 
-        if (where_add(&w, keys[i].lists, keys[i].name, text, error)) {
+        if (where_add(&w, (enum where_list)keys[i].lists, keys[i].name, text, error)) {
             ensure(w.n == 1 && strlen(w.conditions[0].value) < WHERE_VALUE_MAX);
             (void)where_meets(&w.conditions[0], text);
         }

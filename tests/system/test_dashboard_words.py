@@ -84,9 +84,8 @@ def test_a_client_that_a_class_blocks_is_promised_nothing(lab, page):
             return BARRED in [r["hw_address"] for r in lab.nodes[1].status()["refused"]]
         assert wait_for(is_refused, interval=0.2)
     page.go(f"machine/{BARRED}")
-    page.sees("a class in the settings blocks it, and it still gets no address")
-    page.click("the settings")
-    page.sees("barred")
+    page.sees("It asks for an address and gets none", "take it out of the class")
+    assert not page.named("Unblock")
 
 
 def test_a_refusal_leads_to_the_reservation_that_is_in_the_way(lab, page):

@@ -340,7 +340,7 @@ def beyond(node, network):
     """All rows that are not of this network alone."""
     return {view: sorted(node.sql(query), key=str) for view, query in {
         "reservations": f"select * from reservations where network is not '{network}'",
-        "blocks": f"select * from blocks where network is not '{network}'",
+        "blocks": f"select * from blocks where address_network is not '{network}'",
         "leases": f"select address, state, hw_address, expires_at_ms from leases where network is not '{network}' "
                   "and hw_address like '02:00:00:01:%' and state = 'bound'",
         "names": f"select name, address from names where zone != '{network}.example' and address not null",

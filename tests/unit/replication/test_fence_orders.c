@@ -317,7 +317,7 @@ static void expect_rule(enum rule rule, bool holds)
     search.n_judged[rule]++;
     if (!holds && (search.broken & rule) == 0) {
         search.broken |= rule;
-        (void)printf("rule %d is broken by:", __builtin_ffs(rule));
+        (void)printf("rule %d is broken by:", __builtin_ffs((int)rule));
         for (unsigned i = 0; i < search.n_steps; i++) {
             (void)printf(" %s;", search.steps[i]);
         }
