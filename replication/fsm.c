@@ -2,6 +2,7 @@
 
 #include "base/err.h"
 #include "base/monotonic.h"
+#include "replication/guard/state.h"
 #include "replication/raft/long_log.h"
 #include "replication/replica_state.h"
 #include "storage/store_index.h"
@@ -103,8 +104,12 @@ void fsm_apply_early(struct replica *r, uint64_t index, struct bytes entry)
 static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
 {
     struct replica *r = fsm->data;
+    const uint64_t index = raft_last_applied(&r->raft) + 1;
 
-    apply(r, raft_last_applied(&r->raft) + 1, bytes_of(buf->base, buf->len));
+    apply(r, index, bytes_of(buf->base, buf->len));
+    if (guard_log_entry(&r->raft, index)->term <= r->start_term) {
+        r->old_terms_end = store_cluster_time(r->store);
+    }
     after_apply(r, buf);
     *result = &r->applied;
     return 0;

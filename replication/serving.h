@@ -54,6 +54,7 @@ struct serving_view {
     struct run_horizon away;      /* of its run; all zero if that is not away */
     uint64_t lasting_run;         /* which must save a loan before its first reply; 0: none */
     uint64_t proven_index;        /* of a lasting run: any start applies the log up to here */
+    struct instant old_terms_end; /* of the entries applied from terms that predate the start */
     struct instant claims_since;  /* see replica_claims_since() */
     uint64_t room;                /* see replica_room() */
     unsigned n;

@@ -324,6 +324,7 @@ int one_node_restart(struct one_node *o)
     };
 
     o->saving = NULL;
+    o->view.old_terms_end = store_cluster_time(o->store);
     o->exchanges = exchanges_free(o->exchanges);
     return exchanges_new(&o->exchanges, o->store, &proposer, &ops);
 }

@@ -670,7 +670,11 @@ static void set_rest(struct seconds *lease, struct seconds *hold, struct seconds
 }
 
 static void propose(
-    struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
+    struct exchanges *x,
+    const struct serving_view *view,
+    struct record *record,
+    struct loan *loan,
+    struct instant now)
 {
     struct seconds left = rest_of(loan->until, now);
     const uint64_t version = network_map_version(store_map(x->store));
@@ -688,8 +692,13 @@ static void propose(
     loan->is_understated =
         left.value > given.value && loan->is_marked && store_has(x->store, FEATURE_OWN_WAITS);
     left = loan->is_understated ? given : left;
-    if (loan->is_inherited) { /* its date would also come before a peer's record of a later loan */
-        *(c.kind == COMMAND_BIND ? &c.bind.lent_at : &c.bind6.lent_at) = (struct instant){ 0 };
+    /* If cluster time has stood still, a peer's record of a later loan seems older than this one.
+     * But it is of a new term, unlike a Bind that was under way when quorum was lost. */
+    if (loan->is_inherited) {
+        struct instant *lent_at = c.kind == COMMAND_BIND ? &c.bind.lent_at : &c.bind6.lent_at;
+
+        *lent_at = instant_min(
+            *lent_at, wall_of(store_wall(x->store), instant_add_ms(view->old_terms_end, 1)));
     }
     /* The client has the lease, whatever new settings say about its classes. */
     if (c.kind == COMMAND_BIND) {
@@ -779,7 +788,7 @@ static void advance(
         forget(x, loan, now); /* its address may have been lent again since */
     } else if (needs_record(loan, now)) {
         if (record != NULL && may_propose(x, loan) && !lets_peers_go_first(x, loan)) {
-            propose(x, record, loan, now);
+            propose(x, view, record, loan, now);
         }
     } else if (is_over(x, loan, now)) {
         /* After a start, the address would look like a spare one until that entry is proven. */

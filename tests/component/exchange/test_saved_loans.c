@@ -148,7 +148,7 @@ TEST(so_is_one_whose_loan_has_ended_after_a_record_without_result)
     assert_int_equal(machine_row(address)->state, LEASE_BOUND);
 }
 
-TEST(an_inherited_loan_replaces_no_lease_although_cluster_time_has_stood_still)
+TEST(an_inherited_loan_replaces_no_later_lease_although_cluster_time_has_stood_still)
 {
     const struct instant stood_at = node.cluster_time;
     const struct ip4 stale = borrow(1);
@@ -367,7 +367,7 @@ int main(void)
         CASE(a_start_does_not_vouch_until_the_loans_of_its_file_are_recorded),
         CASE(an_inherited_spare_address_is_recorded_after_those_of_the_partner),
         CASE(so_is_one_whose_loan_has_ended_after_a_record_without_result),
-        CASE(an_inherited_loan_replaces_no_lease_although_cluster_time_has_stood_still),
+        CASE(an_inherited_loan_replaces_no_later_lease_although_cluster_time_has_stood_still),
         CASE(an_inherited_loan_is_recorded_as_it_was_given_and_held_for_the_hour),
         CASE(a_loan_is_not_recorded_if_its_client_has_selected_the_partners),
         CASE(a_start_knows_the_client_of_a_loan_and_what_was_declined),

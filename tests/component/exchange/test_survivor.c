@@ -318,6 +318,34 @@ TEST(a_loan_takes_the_place_of_an_earlier_bind_whose_promise_is_still_kept)
     assert_false(lease_period_is_closed(&machine_row(asked.address)->period));
 }
 
+/* A recovery applies the whole log, and starts a new process. */
+TEST(so_does_a_loan_of_the_last_process)
+{
+    one_node_wait(&node, 1000);
+
+    const struct host asked = ask_in_vain();
+    const struct instant asked_at = node.cluster_time;
+
+    lose_partner();
+    (void)site6_wait(&node, 1000);
+
+    const struct host lent = arrive(1);
+
+    node.cluster_time = asked_at;
+    commit_queue();
+    assert_int_equal(one_node_restart(&node), 0);
+    one_node_wait(&node, 60000);
+    for (unsigned i = 0; i < 4; i++) { /* the partner may record first */
+        regain_quorum();
+    }
+    reunite();
+    assert_true(is_bound(&lent));
+    assert_false(is_bound(&asked));
+    assert_int_equal(machine_renew(1, "", lent.address), MESSAGE_ACK);
+    pass_hours(11);
+    assert_true(is_held(asked.address) && is_held6(asked.reply.address));
+}
+
 TEST(a_loan_does_not_take_the_place_of_a_later_bind)
 {
     struct host asked, lent;
@@ -419,6 +447,7 @@ int main(void)
         CASE(but_not_that_of_its_spare_address),
         CASE(one_node_of_three_takes_back_only_its_own_offer_and_only_when_the_client_insists),
         CASE(a_loan_takes_the_place_of_an_earlier_bind_whose_promise_is_still_kept),
+        CASE(so_does_a_loan_of_the_last_process),
         CASE(a_loan_does_not_take_the_place_of_a_later_bind),
         CASE(a_loan_takes_the_place_of_a_lease_that_ran_out_while_cluster_time_stood_still),
         CASE(a_loan_does_not_take_the_place_of_a_reserved_address),

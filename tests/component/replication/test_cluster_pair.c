@@ -182,6 +182,29 @@ TEST(an_entry_that_is_not_committed_proves_nothing_and_is_not_applied_at_a_start
     assert_false(cluster_has_lease(&cluster, tested, 0));
 }
 
+TEST(the_old_terms_end_with_an_entry_that_is_committed_only_after_the_start)
+{
+    const struct command later = cluster_bind(2);
+    struct lease delayed;
+
+    (void)begin_lasting();
+    cluster_stop(&cluster, 1 - tested);
+    append_two();
+    wait_until(is_stored, NULL);
+    cluster_stop(&cluster, tested);
+    cluster_start(&cluster, tested);
+    assert_int_equal(view().old_terms_end.ms, store_cluster_time(replica()->store).ms);
+    cluster_start(&cluster, 1 - tested);
+    cluster_assert_serving(&cluster);
+
+    const struct result result = cluster_propose(&cluster, tested, &later);
+
+    assert_true(
+        lease_table_find(store_leases(replica()->store), cluster_bind(1).bind.address, &delayed));
+    assert_false(instant_before(view().old_terms_end, delayed.renewed_at));
+    assert_true(instant_before(view().old_terms_end, result.at));
+}
+
 TEST(an_entry_that_is_not_on_the_own_disk_proves_nothing)
 {
     (void)begin_lasting();
@@ -306,6 +329,7 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup_pair, cluster_done)
         CASE(a_lasting_run_vouches_only_for_what_its_log_proves),
         CASE(an_entry_that_is_not_committed_proves_nothing_and_is_not_applied_at_a_start),
+        CASE(the_old_terms_end_with_an_entry_that_is_committed_only_after_the_start),
         CASE(an_entry_that_is_not_on_the_own_disk_proves_nothing),
         CASE(a_lasting_run_signs_on_only_with_its_file),
         CASE(a_stop_does_not_end_a_lasting_run),
