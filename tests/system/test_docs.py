@@ -149,6 +149,8 @@ def test_what_changes_every_day_is_changed(office, operations):
     assert "label printer" in office.machines[3].sh("leasehold reservation list")
     shown = office.machines[3].sh(operations.block("leasehold client list"))
     assert "label printer" in shown and "selected: 0 reservations" in shown and "selected: 0 leases" in shown, shown
+    assert "unchanged" in office.machines[2].sh(operations.block("network.yaml --dry-run"))
+    office.machines[2].sh("echo '# from Git' >>network.yaml")
     shown = office.machines[2].sh(operations.block("network.yaml --dry-run"))
     assert "nothing is changed" in shown and "moves 0, refuses 0" in shown, shown
     assert "get new values when they renew" in shown, shown

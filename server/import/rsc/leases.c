@@ -4,6 +4,7 @@
 
 #include "base/err.h"
 #include "base/own.h"
+#include "base/pasted.h"
 #include "base/utf8.h"
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
@@ -356,20 +357,26 @@ static struct bytes decoded(struct json_leases *in, struct bytes text)
     return writer_done(&all);
 }
 
-/* Notes the @error in @entry, which is a part of @text. */
-static void note_syntax(
-    struct json_leases *in, struct bytes text, struct bytes entry, const json_error_t *error)
+static unsigned line_at(struct bytes text, size_t at)
 {
-    const size_t at = (size_t)(entry.at - text.at) + (size_t)error->position;
     unsigned line = 1;
 
     for (size_t i = 0; i < at; i++) {
         line += text.at[i] == '\n';
     }
+    return line;
+}
+
+/* Notes the @error in @entry, which is a part of @text. */
+static void note_syntax(
+    struct json_leases *in, struct bytes text, struct bytes entry, const json_error_t *error)
+{
+    const size_t at = (size_t)(entry.at - text.at) + (size_t)error->position;
+
     plan_note(
         in->plan,
         PLAN_PROBLEM,
-        line,
+        line_at(text, at),
         "expected a JSON array of leases: %s in column %zu",
         plan_printable(in->plan, bytes_of_text(error->text)),
         utf8_column(text, at) - (error->position > 0));
@@ -384,7 +391,14 @@ static int read_list(
 
     text = utf8_is_valid(text) ? text : decoded(in, text);
     if (!items_open(text, '[', &entries)) {
-        plan_note(in->plan, PLAN_PROBLEM, 0, "expected a JSON array of leases, from [ to ]");
+        const bool is_cut = bytes_equal(bytes_slice(pasted_trim(text), 0, 1), bytes_of_text("["));
+
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            is_cut ? line_at(text, text.n) : 0,
+            "expected a JSON array of leases%s",
+            is_cut ? ", which ends with ]" : "");
     }
     while (items_next(&entries, &one)) {
         json_error_t error;

@@ -445,7 +445,7 @@ TEST(an_error_is_named_by_its_line_and_its_field)
         { "dnsmasq", "0 02:01 10.0.0.1 my pc *", 1, "the client id is \"pc\"" },
         { "dnsmasq", "0 x 2001:db8::1 a 00:03:01", 1, "the IAID is" },
         { "json", "[\n {\"a\": 1,}]", 2, "column 10" },
-        { "json", "[{\"address\": \"10.0.0.1\", \"host", 0, "from [ to ]" },
+        { "json", "[{\"address\": \"10.0.0.1\", \"host", 1, "ends with ]" },
         { "json", "[\n,]", 2, "column 1" },
         { "json", "[{\"address\": \"10.0.0.1\", \"started_at_ms\": 1.5}]", 0, "started_at_ms is \"1.5\"" },
         { "json", "[{\"address\": \"10.0.0.1\", \"hw_address\": \"z\"}]", 0, "hw_address is \"z\"" },
