@@ -163,7 +163,7 @@ static int read_before(struct forecast *f, struct db *db)
 
 static int read_blocks(struct forecast *f, struct db *db)
 {
-    struct block b;
+    struct block b = { .version = 0 };
     int r = 0;
 
     while ((r = db_step(db, STATEMENT_BLOCK_SELECT)) == DB_ROW) {

@@ -168,7 +168,7 @@ static int load_reservation(struct store *s, enum row_table t)
 
 static int load_block(struct store *s, enum row_table t)
 {
-    struct block b;
+    struct block b = { .version = 0 };
 
     (void)t;
     return rows_read_block(s->db, &b) ? state_remember_block(s, &b) : STATE_DAMAGED;
@@ -176,7 +176,7 @@ static int load_block(struct store *s, enum row_table t)
 
 static int load_label(struct store *s, enum row_table t)
 {
-    struct block l;
+    struct block l = { .version = 0 };
 
     return rows_read(s->db, t, &l) && l.comment.n > 0 && block_subject_is_within_limits(&l.subject)
                ? state_remember_label(s, &l)

@@ -44,14 +44,14 @@ static int take_reservation(struct operator_data *d, struct db *db)
 
 static int take_block(struct operator_data *d, struct db *db)
 {
-    struct block b;
+    struct block b = { .version = 0 };
 
     return rows_read_block(db, &b) ? block_table_put(d->blocks, &b) : ERR_CORRUPT;
 }
 
 static int take_label(struct operator_data *d, struct db *db)
 {
-    struct block b;
+    struct block b = { .version = 0 };
 
     return rows_read(db, ROWS_LABEL, &b) && b.comment.n > 0 &&
                    block_subject_is_within_limits(&b.subject)

@@ -67,6 +67,7 @@ COMMANDS = [
     ("node drain 3", {"index"}),
     ("node resume 3", {"index"}),
     ("node off 3", REFUSED),
+    ("node serve-anyway", REFUSED),  # no node waits for that
     ("node transfer 1", {"leader"}),
     ("upgrade finish", {"version"}),
     ("names check", {"names", "differences"}),

@@ -135,6 +135,7 @@ def test_a_reservation_is_added_read_changed_and_deleted(node):
 
     # What Kea's form does not show survives an update.
     whole = stored(node, "192.168.77.21") | {"tags": ["kept"], "address6": [f"{LAN6}::21"]}
+    whole["options"]["option-119"] = whole["options"].pop("domain-search")  # that name would set the option of DHCPv6 too
     assert ask_for_text(node, "PUT", "/v1/reservations/192.168.77.21", json.dumps(whole))[0] == 200
     ask(node, "reservation-update", {"reservation": {**got, "ip-address": "192.168.77.22"}})
     assert stored(node, "192.168.77.22") == whole | {"address": "192.168.77.22"}
