@@ -411,6 +411,19 @@ void subnet_notes_collect_useless(struct problem_list *found, const struct setti
     }
 }
 
+static void check_reserved_in(
+    struct problem_list *found, const struct network_map *map, const struct served *s)
+{
+    for (unsigned i = 0; i < s->subnet->n_reservations; i++) {
+        const struct ip4 address = s->subnet->reservations[i].address;
+
+        found->here.reservation = (int)i;
+        if (network_map_is_named(map, address)) {
+            check_reserved_gateway(found, s, address);
+        }
+    }
+}
+
 void subnet_notes_collect_reserved(struct problem_list *found, const struct network_map *map)
 {
     const struct settings *s = network_map_settings(map);
@@ -420,13 +433,7 @@ void subnet_notes_collect_reserved(struct problem_list *found, const struct netw
         found->here.network = (int)(n - s->networks);
         for (const struct subnet *k = n->subnets; k < n->subnets + n->n_subnets; k++) {
             found->here.subnet = (int)(k - n->subnets);
-            for (unsigned i = 0; i < k->n_reservations; i++) {
-                found->here.reservation = (int)i;
-                if (network_map_is_named(map, k->reservations[i].address)) {
-                    check_reserved_gateway(
-                        found, &(struct served){ s, n, k }, k->reservations[i].address);
-                }
-            }
+            check_reserved_in(found, map, &(struct served){ s, n, k });
         }
     }
     found->here = problem_nowhere();

@@ -77,6 +77,11 @@ static void confirm_by_renewals(struct instant t)
     cluster_assert_equal(&cluster);
 }
 
+static bool has_level(struct cluster *c, void *data)
+{
+    return cluster_is_equal(c, data) && store_has(store(), FEATURE_SERVED_TIME);
+}
+
 /* Forms a cluster of @n nodes with a lease, and returns when that was granted. The time is then
  * confirmed: the first confirmation may have come after the nodes' first entries, but before it. */
 static struct instant begin(unsigned n)
@@ -88,6 +93,7 @@ static struct instant begin(unsigned n)
         cluster_form_alone(&cluster, 0);
     } else {
         cluster_form(&cluster);
+        assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_level, NULL));
     }
 
     struct result bound = cluster_propose(&cluster, 0, &c);
