@@ -266,7 +266,7 @@ class Story:
         self.lasts(10)
         self.does(f"node {survivor.number} goes on alone", site.go_on_alone, survivor)
         self.owner.expects_news()
-        host = self.add(Host4, "staff", "printer", reserved=f"{site.segments['staff'].prefix}.30")
+        host = self.add(Host4, "staff", "printer", reserved=f"{site.segments['staff'].prefix}.{30 + OFF_FOR_NOW.index(kind)}")
         self.reserve(host, "--hw-address", host.mac.hex(":"))
         self.lasts(70, 150)
         judge.all_act([self.add(Host4, "staff", "guest") for _ in range(25)])

@@ -19,7 +19,8 @@ static struct bytes trimmed(struct bytes text)
 bool items_open(struct bytes text, char open, struct bytes *ret_items)
 {
     text = trimmed(text);
-    if (text.n < 2 || text.at[0] != open || text.at[text.n - 1] != (open == '[' ? ']' : '}')) {
+    if (text.n < 2 || text.at[0] != (uint8_t)open ||
+        text.at[text.n - 1] != (open == '[' ? ']' : '}')) {
         return false;
     }
     text = trimmed(bytes_of(text.at + 1, text.n - 2));

@@ -325,6 +325,17 @@ static void expect_rule(enum rule rule, bool holds)
     }
 }
 
+static void let_all_meet(struct site *s)
+{
+    for (int a = 1; a <= s->n_nodes; a++) {
+        for (int b = a + 1; b <= s->n_nodes; b++) {
+            if (can_meet(s, a, b)) {
+                meet(s, a, b, false);
+            }
+        }
+    }
+}
+
 /* Returns a bit for each cluster that serves in the end. */
 static int end_story(struct site *s)
 {
@@ -335,13 +346,7 @@ static int end_story(struct site *s)
         n->power = RUNNING;
     }
     for (int round = 0; round < 3; round++) {
-        for (int a = 1; a <= s->n_nodes; a++) {
-            for (int b = a + 1; b <= s->n_nodes; b++) {
-                if (can_meet(s, a, b)) {
-                    meet(s, a, b, false);
-                }
-            }
-        }
+        let_all_meet(s);
         pass(s, SECONDS_MS);
     }
     return run_clusters(s, 0);

@@ -454,8 +454,10 @@ static json_t *undo_step_of(const struct draft *d, struct arena *scratch)
 
     if (d->replaced.encoded.n > 0) {
         arena_reset(scratch);
-        if (reservation_decode(d->replaced.encoded, scratch, &before.value) != 0 ||
-            (json = reservation_to_json(&before)) == NULL) {
+        if (reservation_decode(d->replaced.encoded, scratch, &before.value) == 0) {
+            json = reservation_to_json(&before);
+        }
+        if (json == NULL) {
             return NULL;
         }
     }
