@@ -396,6 +396,9 @@ class Story:
         for network in site.client_networks:
             self.populate(network)
         judge.live(self.draw.choice((1, 20, 45)) * MINUTE_S)
+        guest = self.add(Host4, "staff", "guest")  # whatever the seed, one host reboots while it is owed an answer
+        judge.act(guest)
+        judge.act(guest, "reboots")
         self.replace_pc(self.draw.choice(self.networks))
         if later is None and "later network" in site.features:
             later = self.draw.randrange(len(failures))
