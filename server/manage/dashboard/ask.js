@@ -59,7 +59,7 @@ const ROLES = ["none", "read", "operate", "admin"];
 export const access = { name: "", role: "none", networks: null, from_provider: false, account: "" };
 export const learnRole = async () => Object.assign(access, await ask("/v1/access"));
 export const may = (needed) => ROLES.indexOf(access.role) >= ROLES.indexOf(needed);
-// A change also needs quorum. A role that is limited to some networks is offered only what asks by the last two.
+// A change also needs quorum. mayChange() is false for a role that is limited to some networks.
 export const mayChange = (needed) => may(needed) && state.status.verdict.may_change && !access.networks;
 export const mayChangeSome = () => may("operate") && state.status.verdict.may_change;
 export const mayChangeIn = (network) => mayChangeSome() && (!access.networks || access.networks.split(",").includes(network));

@@ -159,7 +159,7 @@ export function render({ live, versions }, { rest: [name], query }) {
     }
     const n = changesIn(draft.base, draft.text).reduce((sum, c) => sum + Math.max(c.to - c.from, c.lines.length), 0);
     const offer = verdict?.text === draft.text && verdict.offer;
-    const { forecast, error } = offer?.moved > 0 && verdict.error ? {} : verdict ?? {}, problems = error?.problem?.problems; // the move may mend them
+    const { forecast, error } = offer?.moved > 0 && verdict.error ? {} : verdict ?? {}, problems = error?.problem?.problems; // the move may fix them
     if (verdict) for (const input of fields.querySelectorAll("[aria-invalid=true]:not(.unwritten)")) input.say();
     draw(words, h("b", {}, `Draft: ${plural(n, "line")} changed. `), forecast ? `${effectOf(forecast)}.`
       : problems ? `It has ${plural(error.problem.count, "error")}.` : error && whyNot(error),

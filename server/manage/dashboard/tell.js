@@ -52,7 +52,8 @@ export const valuesOf = (form) => Object.fromEntries([...form.elements].filter((
   .map((e) => [e.name, e.type === "checkbox" ? e.checked : e.value.trim()]));
 
 // Asks first, for what cannot be undone or needs a value. A refusal stays in the dialog.
-// `check` changes nothing, so Cancel ends it. It may open the next dialog, or else `act` gets its result.
+// `check` changes nothing, so Cancel ends it.
+// It may open the next dialog, or else `act` gets its result.
 // What `act` has sent cannot be called back, so the dialog stays until it is done.
 export function propose({ title, says = [], fields = [], verb, isGrave = false, check = null, act: work = null }) {
   const dialog = at("ask"), refusal = h("div", { class: "refusal", role: "alert" });
