@@ -79,8 +79,8 @@ static void put_origin(
     const struct notify_alert *a = &e->alert;
     const long long node = a->node == 0 ? c->status->node : a->node;
     const char *host = advice_host(c->status, c->arena, node);
-    /* A node without quorum is the survivor, and must not be taken for the host that failed. */
-    const bool is_observer = a->node == 0 || alert_kind_named(a->kind) == ALERT_IS_NO_MAJORITY;
+    const bool is_observer =
+        a->node == 0 || alert_spec(alert_kind_named(a->kind))->is_about_survivor;
 
     strbuf_printf(t, "%s %s", is_observer ? "Seen by" : "About", host == NULL ? "a node" : host);
     if (a->since_ms != 0 || !(e->is_inherited || a->is_start_unknown)) {

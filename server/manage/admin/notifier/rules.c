@@ -118,26 +118,26 @@ static void set_no_quorum(const struct status *status, struct notify_alert *ret)
 static void set_for_people(
     const struct status *status, const struct status_alert *a, struct notify_alert *ret)
 {
-    const enum alert_kind kind = alert_kind_named(a->kind);
+    const struct alert_spec *spec = alert_spec(alert_kind_named(a->kind));
     const struct status_member *member = status_member_of(status, a->node);
 
     if (a->follows >= 0) {
         const struct status_alert *cause = &status->alerts.at[a->follows];
 
         ret->cause = key_of(cause);
-        ret->adds_nothing = !ret->is_critical && !alert_spec(kind)->keeps_effect &&
-                            strcmp(cause->kind, a->kind) != 0;
+        ret->adds_nothing =
+            !ret->is_critical && !spec->keeps_effect && strcmp(cause->kind, a->kind) != 0;
     }
-    if (kind == ALERT_IS_NODE_SILENT && pair_is_alone_for_now(status)) {
+    if (spec->is_about_absent && pair_is_alone_for_now(status)) {
         ret->cause = notify_key(ALERT_IS_NO_MAJORITY, 0, NULL, NULL);
         ret->continues_cause = true; /* the owner has confirmed it himself */
     }
-    ret->is_start_unknown = kind == ALERT_IS_NODE_SILENT && member != NULL && member->age_ms < 0;
-    if (kind == ALERT_IS_NO_MAJORITY) {
+    ret->is_start_unknown = spec->is_about_absent && member != NULL && member->age_ms < 0;
+    if (spec->is_about_survivor) {
         set_no_quorum(status, ret);
-    } else if (kind == ALERT_IS_NO_LINK) {
+    } else if (spec->delay == ALERT_DELAY_LEASE_TIME) {
         ret->people_delay_ms = lease_ms_of(status, ret->network);
-    } else if (kind == ALERT_IS_NODE_STALLED && member != NULL) { /* the leader may not reach it */
+    } else if (spec->may_seem_silent && member != NULL) {
         ret->seen_as[0] = notify_member_key(ALERT_IS_NODE_SILENT, member);
     }
 }

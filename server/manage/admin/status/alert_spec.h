@@ -43,6 +43,7 @@ enum alert_delay {
     ALERT_DELAY_PLANNED,         /* maintenance causes it */
     ALERT_DELAY_PLANNED_IF_LEFT, /* the same, if its node was stopped or drained */
     ALERT_DELAY_SETUP,           /* it is normal while a cluster is being set up */
+    ALERT_DELAY_LEASE_TIME,      /* people wait until each client of its network must have asked */
 };
 
 /* How an alert looks (verdict_tone.h). */
@@ -121,6 +122,9 @@ struct alert_spec {
     bool needs_quorum;             /* not sent without quorum, whose own message covers it */
     bool leaves_clients_to_backup; /* it says why a node that runs does not answer */
     bool is_about_receiver;        /* not sent to the receiver that is its subject */
+    bool is_about_absent;   /* its node is not heard, so the sender may not know since when */
+    bool is_about_survivor; /* its node has lost the others, and is not the one that failed */
+    bool may_seem_silent;   /* other nodes may report its node as unreachable instead */
 };
 
 const struct alert_spec *alert_spec(enum alert_kind kind);
