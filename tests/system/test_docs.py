@@ -161,7 +161,7 @@ def test_what_changes_every_day_is_changed(office, operations):
 def test_every_settings_file_of_the_pages_is_right(office):
     """What a page shows as network.yaml has no mistake."""
     n = 0
-    for name in ("guides/OFFLINE-CA.md", "SETTINGS.md", "guides/NETBOOT.md", "API.md"):
+    for name in ("guides/OFFLINE-CA.md", "SETTINGS.md", "OPTIONS.md", "guides/NETBOOT.md", "API.md"):
         for kind, text in Page(name).blocks:
             if kind == "yaml" and text.startswith("networks:"):
                 office.desk.write("example.yaml", text)
