@@ -38,9 +38,15 @@ void guard_hang_begins_snapshot(struct guard *g, const struct raft_snapshot *s)
     g->snapshot.hangs_at = running(g) + guard_write_timeout_ms(n);
 }
 
+/* Of writes that overlap, only the first is timed. Or one stall during a burst would be the median,
+ * and a cluster at rest would keep that for hours. */
 void guard_hang_ends(struct guard *g, const struct guard_append *a)
 {
-    g->disk.took[g->disk.n_written % GUARD_WRITES_KEPT] = running(g) - a->since;
+    if (a->since < g->disk.timed_until) {
+        return;
+    }
+    g->disk.timed_until = running(g);
+    g->disk.took[g->disk.n_written % GUARD_WRITES_KEPT] = g->disk.timed_until - a->since;
     g->disk.n_written++;
 }
 

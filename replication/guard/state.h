@@ -119,7 +119,8 @@ struct guard {
         raft_index committed;                  /* highest commit index received from a leader */
         bool hangs;
         unsigned n_written;
-        raft_time took[GUARD_WRITES_KEPT]; /* durations of the last writes */
+        raft_time took[GUARD_WRITES_KEPT]; /* durations of the last writes that were timed */
+        raft_time timed_until;             /* the end of the last one, in run time */
     } disk;
 
     struct {

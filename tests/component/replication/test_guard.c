@@ -67,6 +67,28 @@ TEST(a_quiet_cluster_needs_few_rules_and_leaves_nothing_behind)
     lab_free(lab);
 }
 
+/* Has node 0 make @n writes that take @ms each, and begin @gap_ms apart. Returns the estimate. */
+static unsigned write_ms_after(struct lab *lab, unsigned n, unsigned ms, unsigned gap_ms)
+{
+    raft_fixture_set_disk_latency(&lab->fixture, 0, ms);
+    for (unsigned i = 0; i < n; i++) {
+        (void)lab_put(lab, 0, 100 + i);
+        lab_run(lab, gap_ms);
+    }
+    lab_run(lab, 2 * ms);
+    return guard_disk_write_ms(lab->nodes[0].guard);
+}
+
+TEST(one_stall_during_a_burst_makes_no_disk_slow)
+{
+    struct lab *lab = lab_led_by_0(0);
+
+    assert_in_range(write_ms_after(lab, 9, 10, 50), 10, 11);
+    assert_in_range(write_ms_after(lab, 9, 300, 1), 10, 11);
+    assert_in_range(write_ms_after(lab, 30, 300, 50), 300, 301); /* it is always busy */
+    lab_free(lab);
+}
+
 TEST(every_rule_has_a_scenario)
 {
     for (unsigned rule = 0; rule < GUARD_N_RULES; rule++) {
@@ -88,7 +110,7 @@ int main(void)
 #define ROW(rule, scenario, with, without, also_off) #rule ": " #scenario,
 #include "guard/rows.def"
     };
-    static struct CMUnitTest tests[N_ROWS + 4];
+    static struct CMUnitTest tests[N_ROWS + 5];
 
     for (unsigned i = 0; i < N_ROWS; i++) {
         tests[i] = (struct CMUnitTest){ .name = names[i],
@@ -102,5 +124,7 @@ int main(void)
         a_quiet_cluster_needs_few_rules_and_leaves_nothing_behind);
     tests[N_ROWS + 3] = (struct CMUnitTest)cmocka_unit_test(
         a_node_stops_before_it_writes_behind_entries_that_it_could_not_truncate);
+    tests[N_ROWS + 4] =
+        (struct CMUnitTest)cmocka_unit_test(one_stall_during_a_burst_makes_no_disk_slow);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
