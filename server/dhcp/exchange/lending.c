@@ -276,8 +276,13 @@ struct given {
  *
  * Nodes with quorum may have answered the same message, or a later one, and the client takes the
  * first reply. If there can be such nodes, the time is before any entry that their reply rests on.
+ *
+ * A client that has selected this address takes no other for the same message. But it may have got
+ * a NAK for another offer just before, whose Bind is still under way. One of a pair outdates that
+ * Bind even if it reaches the log later. No other lease comes so soon and before the loan's record.
  */
-static struct instant date_loan(const struct exchanges *x, const struct exchange_head *h)
+static struct instant date_loan(
+    const struct exchanges *x, const struct exchange_head *h, const struct lender *lender)
 {
     enum { SKEW_MS = 1000 }; /* between this node's estimate of cluster time and the leader's */
 
@@ -285,6 +290,10 @@ static struct instant date_loan(const struct exchanges *x, const struct exchange
         wall_of(store_wall(x->store), x->proposer.cluster_time(x->proposer.data));
     const int64_t age_ms = exchanges_now(x).ms - h->arrival.received.ms;
 
+    if (lender->has_selected) {
+        return instant_add_ms(
+            now, (order_is_in_every_majority(&h->view) ? EXCHANGE_TIMEOUT_MS : -SKEW_MS) - age_ms);
+    }
     return order_may_have_other_side(&h->view)
                ? instant_add_ms(now, -(age_ms + DECIDE6_REPEAT_MS + SKEW_MS))
                : now;
@@ -292,11 +301,14 @@ static struct instant date_loan(const struct exchanges *x, const struct exchange
 
 /* Makes @c the record of a lease that is given now, and describes that. */
 static struct given prepare(
-    const struct exchanges *x, const struct exchange_head *h, struct command *c)
+    const struct exchanges *x,
+    const struct exchange_head *h,
+    const struct lender *lender,
+    struct command *c)
 {
     const struct store *store = x->store;
     const struct instant lent_at =
-        store_has(store, FEATURE_LATER_LOANS) ? date_loan(x, h) : (struct instant){ 0 };
+        store_has(store, FEATURE_LATER_LOANS) ? date_loan(x, h, lender) : (struct instant){ 0 };
     /* It is later than all that this node has applied, and may be earlier than all the rest. */
     const struct instant at = instant_add_ms(store_cluster_time(store), 1);
     struct lease6 row6 = { .id = 0 };
@@ -453,7 +465,7 @@ enum reason exchange_lend(
     }
     follow_run(x->lending, &h->view);
 
-    const struct given given = prepare(x, h, bind);
+    const struct given given = prepare(x, h, lender, bind);
     const bool is_unsaved = needs_saving(x->lending, lender, &given);
     const bool is_unlisted = stays_unsaved(x, &given, is_unsaved);
 

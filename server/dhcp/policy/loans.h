@@ -99,6 +99,7 @@ struct lender {
     uint64_t client;      /* see struct loan */
     struct loan_tags tags;
     struct instant now; /* monotonic */
+    bool has_selected;  /* the client accepts a DHCPv4 offer, and so has no other lease */
 };
 
 /* Returns whether @t is a spare address that this node may lend. */

@@ -355,6 +355,52 @@ TEST(a_loan_does_not_take_the_place_of_a_later_bind)
     assert_false(is_bound(&lent));
 }
 
+/* Client 1 gets a NAK for its offer, and selects a spare address. The Bind for that offer is stamped
+ * @after_ms after the loan. Returns whether the log keeps the loan. */
+static bool keeps_selected_loan(bool has_third_voter, int64_t after_ms)
+{
+    one_node_wait(&node, 1000);
+
+    const struct ip4 asked = get_offer(1);
+
+    assert_int_equal(client_send(&node, client_selecting(1, asked, id1)), 0);
+    lose_partner();
+    (void)site6_wait(&node, 4000);
+    node.view.nodes[2].is_voter = has_third_voter;
+
+    const struct ip4 lent = get_offer(1);
+    const struct instant bound_at = instant_add_ms(node.cluster_time, after_ms);
+
+    assert_int_equal(message_type(ask(client_selecting(1, lent, id1))), MESSAGE_ACK);
+    one_node_wait(&node, 10000);
+
+    const struct instant now = node.cluster_time;
+
+    node.cluster_time = bound_at;
+    commit_queue();
+    node.cluster_time = now;
+    reunite();
+    assert_int_not_equal(machine_row(asked)->state, machine_row(lent)->state);
+    return machine_row(lent)->state == LEASE_BOUND && machine_renew(1, "", lent) == MESSAGE_ACK;
+}
+
+/* The partner proposes it again when the pair has a leader. */
+TEST(a_selected_loan_of_a_pair_takes_the_place_of_a_bind_that_was_still_under_way)
+{
+    assert_true(keeps_selected_loan(false, 2000));
+}
+
+TEST(that_of_a_larger_cluster_takes_the_place_of_a_bind_of_seconds_before)
+{
+    assert_true(keeps_selected_loan(true, -3000));
+}
+
+/* The majority may have refused the same message, and then offered another address. */
+TEST(but_not_of_one_that_has_followed_its_request)
+{
+    assert_false(keeps_selected_loan(true, 100));
+}
+
 TEST(a_loan_takes_the_place_of_a_lease_that_ran_out_while_cluster_time_stood_still)
 {
     site6_apply(&node, POOLS "  lease-time: 2h\n");
@@ -449,6 +495,9 @@ int main(void)
         CASE(a_loan_takes_the_place_of_an_earlier_bind_whose_promise_is_still_kept),
         CASE(so_does_a_loan_of_the_last_process),
         CASE(a_loan_does_not_take_the_place_of_a_later_bind),
+        CASE(a_selected_loan_of_a_pair_takes_the_place_of_a_bind_that_was_still_under_way),
+        CASE(that_of_a_larger_cluster_takes_the_place_of_a_bind_of_seconds_before),
+        CASE(but_not_of_one_that_has_followed_its_request),
         CASE(a_loan_takes_the_place_of_a_lease_that_ran_out_while_cluster_time_stood_still),
         CASE(a_loan_does_not_take_the_place_of_a_reserved_address),
         CASE(a_loan_that_no_advertise_has_named_is_brief_until_it_is_renewed),

@@ -175,6 +175,7 @@ void exchange4_lend(struct exchanges *x, struct exchange4 *e)
     struct command c = { 0 };
     struct lease row;
 
+    lender.has_selected = e->request.kind == REQUEST_SELECTING;
     make_bind(x, e, store_cluster_time(x->store), &texts, &c);
     /* A renewal bypasses the relay, and may omit what the client has said before. */
     if (e->request.kind == REQUEST_RENEWING &&

@@ -165,16 +165,24 @@ bool order_serves_alone(const struct network *network, const struct serving_view
     return view->is_signed_on && network->without_quorum == WITHOUT_QUORUM_SERVE;
 }
 
-bool order_may_have_other_side(const struct serving_view *view)
+bool order_is_in_every_majority(const struct serving_view *view)
 {
     unsigned n_other_voters = 0;
-    bool is_served = false;
 
     for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
         n_other_voters += !n->is_self && n->is_voter;
+    }
+    return n_other_voters <= 1;
+}
+
+bool order_may_have_other_side(const struct serving_view *view)
+{
+    bool is_served = false;
+
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
         is_served |= !n->is_self && n->is_serving;
     }
-    return n_other_voters > 1 || is_served;
+    return !order_is_in_every_majority(view) || is_served;
 }
 
 int64_t order_waited(const struct network *network, int64_t claimed_ms, int64_t observed_ms)

@@ -74,6 +74,9 @@ struct order_share order_share_of(const struct serving_view *view);
 /* Returns whether this node serves all clients of @network if it has no quorum. */
 bool order_serves_alone(const struct network *network, const struct serving_view *view);
 
+/* Returns whether this voter is one of at most two. */
+bool order_is_in_every_majority(const struct serving_view *view);
+
 /* For a node without quorum: returns whether other nodes may have one, and should answer first. */
 bool order_may_have_other_side(const struct serving_view *view);
 
