@@ -216,7 +216,9 @@ def hurry(lab, seconds):
             wanted = {node: passed_ms(node) + step * 1000 for node in files}
             for node, fd in files.items():
                 os.pwrite(fd, struct.pack("q", wanted[node]), 0)
-            assert wait_for(lambda: all(passed_ms(node) >= wanted[node] for node in files)), "a notifier stands still"
+            for node in files:
+                while (was := passed_ms(node)) < wanted[node]:  # a long step has a hundred ticks, each at low priority
+                    assert wait_for(lambda: passed_ms(node) > was), f"the notifier of node {node.number} stands still"
         time.sleep(0.3)  # longer than the interval of status messages
         passed += step
 
