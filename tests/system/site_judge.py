@@ -20,11 +20,13 @@ UNANSWERED = {"renews": "a renewal waits until T2", "rebinds": "a running lease 
               "reboots": "a host gets no address", "asks anew": "a host gets no address"}
 SPARES = 3  # of the five that a server sets aside; hosts with fixed addresses may be among them
 HEADROOM_END_S = 77 * 60  # "49 to 79 minutes" after an outage begins, so this long after the last renewal with quorum
+DOUBT_S = 2 * LEASE_S  # the lease time and the default headroom, and the half hour that a restart of all nodes may lose
 
 # Where the product cannot keep a line. Each counts only if FAILOVER.md has the sentence.
 LENDER_FAILS = "Its new clients may have to change their address"
 LONG_CUT = "Some DNS names may be missing"
 FIRST_MINUTE = "may first get a lease of one minute"
+NO_SPARES = "has no spare addresses for the longest lease time plus the `headroom`"
 
 # What the checks of the judge and the owner count, so that one that has seen nothing is noticed.
 CHECKS = ("leases that nobody else may have", "renews, owed an answer", "rebinds, owed an answer", "reboots, owed an answer",
@@ -47,6 +49,7 @@ class Judge:
         self.waits_since = {}   # by host: since when it lacks its reserved address
         self.succeeded = set()  # the hosts whose reservation has gone to another one
         self.full_pools = set()  # these have hardly an unused address
+        self.doubt_left_s = 0    # the time with quorum until a recovered cluster has spare addresses again
 
     def note(self, text):
         self.story.append(f"{(self.site.now() - self.began) / 60:6.1f} min  {text}")
@@ -75,6 +78,12 @@ class Judge:
                           if site.should_have_quorum(node) or node in self.signed_on and node.is_running()}
         self.stranded |= {host for host, nodes in self.lenders.items() if not set(nodes) <= set(site.within_reach())}
 
+    def follow_recovery(self):
+        self.doubt_left_s = DOUBT_S * self.site.manual.says(NO_SPARES)
+
+    def has_spare_for(self, host):
+        return self.doubt_left_s <= 0 and self.n_lent[self.pool_of(host)] <= SPARES
+
     def pool_of(self, host):
         return host.segment.name, host.family, host.name.startswith("phone")
 
@@ -85,7 +94,7 @@ class Judge:
             return False
         if service == FULL or is_known:
             return True
-        return not getattr(host, "is_router", False) and (service == PAIR_ALONE or self.n_lent[self.pool_of(host)] <= SPARES)
+        return not getattr(host, "is_router", False) and (service == PAIR_ALONE or self.has_spare_for(host))
 
     def answers_unicast(self, host):
         """Whether a renewal has to reach a server that knows the lease."""
@@ -226,7 +235,9 @@ class Judge:
         end = self.site.now() + seconds
         self.step()
         while (now := self.site.now()) < end:
-            self.site.skip(max(min(end, *(host.must_act_at() for host in self.hosts)) - now, 1))
+            skipped_s = max(min(end, *(host.must_act_at() for host in self.hosts)) - now, 1)
+            self.site.skip(skipped_s)
+            self.doubt_left_s -= skipped_s * (self.service() == FULL)
             self.step()
 
     # -- what the owner is told
@@ -240,12 +251,15 @@ class Judge:
         if kind not in self.faults and not wait_for(is_told):
             self.fault(kind, f"{host} instead of {host.reserved}")
 
-    def check_collisions_told(self, node, served):
-        """@served have their addresses from a node that counted as off."""
+    def check_collisions_told(self, node, served, has_answered):
+        """@served have their addresses from a node that counted as off. Without any, the alert is true only if such a node
+        @has_answered all the same: a relay keeps requests while it looks for the node, and no host sees the replies."""
         def is_told():
             return any(kind == "clients-may-collide" for kind, _ in raised(node))
-        if (not wait_for(is_told)) if served else is_told():
+        if served and not wait_for(is_told):
             self.fault("the owner is not told whom an old node has served", f"{served}, and the alerts are {raised(node)}")
+        elif not served and not has_answered and is_told():
+            self.fault("an old node is said to have served clients, and has not", str(raised(node)))
 
     def leased(self):
         return [host for host in self.hosts if host.lease and host not in self.stranded]

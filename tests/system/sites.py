@@ -16,6 +16,7 @@ import contextlib
 import itertools
 import os
 import random
+import re
 import signal
 import subprocess
 import sys
@@ -52,6 +53,11 @@ def features_of(kind, draw):
     if "nothing but networks" in chosen:
         chosen -= AT_THE_TOP
     return chosen - {"relay to the virtual IP"} if "virtual IP" not in chosen else chosen
+
+
+def n_answers_without_quorum(nodes):
+    answer = re.compile("event=exchange .* reason=(?:RENEWED_IN_HOLD|GIVEN_IN_HOLD|LENT) ")
+    return sum(len(answer.findall(node.log_text())) for node in nodes)
 
 
 class Story:
@@ -265,21 +271,24 @@ class Story:
                 self.does(f"node {node.number} loses power", site.power, node, False)
         self.lasts(10)
         self.does(f"node {survivor.number} goes on alone", site.go_on_alone, survivor)
+        judge.follow_recovery()
         self.owner.expects_news()
         host = self.add(Host4, "staff", "printer", reserved=f"{site.segments['staff'].prefix}.{30 + OFF_FOR_NOW.index(kind)}")
         self.reserve(host, "--hw-address", host.mac.hex(":"))
         self.lasts(70, 150)
         judge.all_act([self.add(Host4, "staff", "guest") for _ in range(25)])
         self.send_guests_home()
+        n_before = n_answers_without_quorum(old)
         served = self.resume_all() if site.paused_at else self.boot_all_anew(survivor, old)
         self.does("the old nodes rejoin", site.take_old_nodes_in)
-        judge.check_collisions_told(survivor, served)
+        has_answered = n_answers_without_quorum(old) > n_before
+        judge.check_collisions_told(survivor, served, has_answered)
         if self.draw.random() < 0.7:
             self.restart_after_rejoin(self.draw.choice(old))
-            judge.check_collisions_told(survivor, served)
+            judge.check_collisions_told(survivor, served, has_answered)
 
     def resume_all(self):
-        """Returns the hosts that old nodes have served, which are none."""
+        """Returns the hosts that have their addresses from old nodes, which are none."""
         for node in list(self.site.paused_at):
             self.does(f"node {node.number} is resumed", self.site.resume, node)
             self.owner.expects_news()

@@ -355,8 +355,8 @@ TEST(a_loan_does_not_take_the_place_of_a_later_bind)
     assert_false(is_bound(&lent));
 }
 
-/* Client 1 gets a NAK for its offer, and selects a spare address. The Bind for that offer is stamped
- * @after_ms after the loan. Returns whether the log keeps the loan. */
+/* Client 1 gets a NAK for its offer, and selects a spare address. The Bind for the offer is
+ * stamped @after_ms after the loan. Returns whether the log keeps the loan. */
 static bool keeps_selected_loan(bool has_third_voter, int64_t after_ms)
 {
     one_node_wait(&node, 1000);
