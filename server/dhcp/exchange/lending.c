@@ -279,7 +279,7 @@ struct given {
  *
  * A client that has selected this address takes no other for the same message. But it may have got
  * a NAK for another offer just before, whose Bind is still under way. One of a pair outdates that
- * Bind even if it reaches the log later. No other lease comes so soon and before the loan's record.
+ * Bind even if it reaches the log later. A client hardly starts over so soon, before the record.
  */
 static struct instant date_loan(
     const struct exchanges *x, const struct exchange_head *h, const struct lender *lender)

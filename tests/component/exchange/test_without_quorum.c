@@ -575,6 +575,7 @@ TEST(a_late_record_ends_no_lease_and_only_its_address_waits)
 
     const struct ip4 lent = obtain(1);
 
+    one_node_wait(&node, EXCHANGE_TIMEOUT_MS); /* until then, a Bind may be for an older request */
     node.view.has_majority = true;
 
     const struct ip4 bound = obtain(1);
