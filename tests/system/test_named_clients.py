@@ -74,7 +74,9 @@ def set_up(owner, first, second):
             " dhcp-server=192.168.1.2,192.168.1.3" for network, interface, vlan in (
                 ("guest", "vlan20", 20), ("phones", "vlan30", 30), ("cameras", r'"\CA\E0\EC\E5\F0\FB \$1"', 40))] + [
             "/ip firewall address-list add list=cameras address=192.168.40.13"
-            r' comment="\CA\E0\EC\E5\F0\E0: \E2\EE\F0\EE\F2\E0"']
+            r' comment="\CA\E0\EC\E5\F0\E0: \E2\EE\F0\EE\F2\E0"'] + [
+            f"/ip firewall filter add chain=forward action=accept protocol=icmp icmp-options=0:0 dst-address=192.168.1.{node}"
+            """ comment="Leasehold's pings" place-before=[:pick [find where chain=forward dynamic=no] 0]""" for node in (2, 3)]
     owner.looks_right("setup-relays")
     owner.start_serving()
     owner.sees("Your cluster serves")
