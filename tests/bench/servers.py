@@ -7,6 +7,7 @@ import json
 import os
 import re
 import resource
+import shlex
 import signal
 import statistics
 import sys
@@ -334,6 +335,7 @@ class Kea(Server):
 
     family = 4
     sockets = "udp"
+    compacts_every_s = 0  # never
 
     def configuration(self):
         """What is of one family."""
@@ -354,7 +356,7 @@ class Kea(Server):
                 "valid-lifetime": 3600,
                 "hooks-libraries": self.hooks(node),
                 "loggers": [{"name": f"kea-dhcp{self.family}", "severity": "ERROR", "output_options": [{"output": "stdout"}]}],
-                **self.configuration()})
+                **self.configuration()}, self.compacts_every_s)
         if not wait_for(lambda: self.load(10, 1).done > 0, 60):
             raise RuntimeError(f"{self.name} does not answer: {self.lab.nodes[1].log_text()[-2000:]}")
 
@@ -383,17 +385,21 @@ def kea_hooks(host, hosts, mode, roles, timers):
             {"library": "libdhcp_ha.so", "parameters": {"high-availability": [relationship]}}]
 
 
-def start_kea(lab, host, data, family, configuration):
+def start_kea(lab, host, data, family, configuration, compacts_every_s=0):
     """With its leases in the folder @data. The loader of its own release starts it, because its C library may be newer."""
     libraries = next(KEA_FILES.glob("lib/*-linux-gnu"))
-    leases = {"type": "memfile", "name": f"{data}/leases.csv", "lfc-interval": 0}
+    leases = {"type": "memfile", "name": f"{data}/leases.csv", "lfc-interval": compacts_every_s}
+    loader = [next(libraries.glob("ld-linux*")), "--library-path", libraries]
+    with open(f"{host.folder}/kea-lfc", "w") as compactor:
+        compactor.write(f'#!/bin/sh\nexec {shlex.join(map(str, [*loader, KEA_FILES / "sbin/kea-lfc"]))} "$@"\n')
+        os.fchmod(compactor.fileno(), 0o755)
     with open(f"{host.folder}/kea.json", "w") as f:
         json.dump({f"Dhcp{family}": {"lease-database": leases, **configuration}}, f)
     environment = {**host.environment, "KEA_PIDFILE_DIR": host.folder, "KEA_LOCKFILE_DIR": host.folder, "KEA_DHCP_DATA_DIR": data,
-                   "KEA_HOOKS_PATH": libraries / "kea/hooks"}
+                   "KEA_HOOKS_PATH": libraries / "kea/hooks", "KEA_LFC_EXECUTABLE": compactor.name}
     with open(host.log, "ab") as log:
-        host.process = lab.spawn(host.namespace, next(libraries.glob("ld-linux*")), "--library-path", libraries,
-                                 KEA_FILES / f"sbin/kea-dhcp{family}", "-c", f.name, output=log, environment=environment)
+        host.process = lab.spawn(host.namespace, *loader, KEA_FILES / f"sbin/kea-dhcp{family}", "-c", f.name,
+                                 output=log, environment=environment)
 
 
 class Buffers:
