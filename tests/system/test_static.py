@@ -196,7 +196,9 @@ def test_the_image_serves_in_a_user_namespace(lab, tmp_path):
     write(tmp_path / "hook", '#!/bin/sh\necho "$LEASEHOLD_ADDRESS" | cat >>/tmp/called\n')
     (tmp_path / "hook").chmod(0o755)
     run("chown", "-hR", f"{HOST_USER}:{HOST_USER}", tmp_path, lab.folder)
-    lab.start(network(), "hook: {program: /hook}\n")
+    node.configure(lab.nodes, network(), "hook: {program: /hook}\n")
+    node.start()
+    lab.wait_until_serving()  # but not for rest, which takes a change: the host's root is a stranger in the container
     assert wait_for(lambda: obtain(lab) and "192.168.77." in run("cat", tmp_path / "tmp/called", check=False), interval=0.5)
     assert os.stat(node.database).st_uid == HOST_USER
     assert wait_for(lambda: "Routerboard" in typed(node, "lease", "list", "--json", check=False))
