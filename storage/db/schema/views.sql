@@ -55,7 +55,7 @@ SELECT *,
         coalesce((SELECT iif(l.address_n <= s.last_n, (SELECT n.name FROM network AS n WHERE n.id = s.network_id), NULL)
                 FROM subnet6 AS s WHERE s.is_delegation = (l.prefix_length < 128) AND s.first_n <= l.address_n
                 ORDER BY s.first_n DESC LIMIT 1),
-            (SELECT n.name FROM network AS n WHERE n.name = l.network))) AS TEXT) AS network_now,
+            iif(l.network IN (SELECT name FROM network), l.network, NULL))) AS TEXT) AS network_now,
     iif(prefix_length IS NULL,
         (SELECT printf('%s.%s', d.label, d.zone) FROM dns_record AS d
             WHERE d.lease_slot = l.id - (-2 << 60) AND d.lease_slot <> 0 AND d.state = 1),
@@ -290,8 +290,11 @@ SELECT
         WHEN 'address' THEN (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id
                 AND b.n >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length))
             FROM subnet AS s WHERE s.id <= b.n ORDER BY s.id DESC LIMIT 1)
-        WHEN 'address6' THEN (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id AND b.value <= s.last_n)
-            FROM subnet6 AS s WHERE s.first_n <= b.value ORDER BY s.first_n DESC LIMIT 1)
+        WHEN 'address6' THEN (SELECT n.name FROM (VALUES (0), (1)) AS kinds
+            CROSS JOIN subnet6 AS s ON s.is_delegation = kinds.column1
+                AND s.first_n = (SELECT max(first_n) FROM subnet6 WHERE is_delegation = kinds.column1 AND first_n <= b.value)
+            CROSS JOIN network AS n ON n.id = s.network_id
+            WHERE b.value <= s.last_n)
         END AS TEXT) AS address_network
 FROM (
     SELECT *, lower(hex(value)) AS hex,
@@ -363,18 +366,15 @@ SELECT
     NULL AS target,
     strftime('%Y-%m-%d %H:%M:%f', d.since_wall / 1000.0, 'unixepoch') AS since,
     d.since_wall AS since_ms,
-    CAST(iif(d.address6 IS NULL, d.n, NULL) AS INTEGER) AS address_n
+    CAST(d.n AS INTEGER) AS address_n
 FROM (
-    SELECT *, lower(hex(substr(machine, 3))) AS hex,
+    SELECT label, zone, address, address6, machine, dns, source, lower(hex(substr(machine, 3))) AS hex,
         since_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= dns_record.since_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS since_wall,
-        (instr('0123456789ABCDEF', substr(hex(address), 1, 1)) - 1) * 268435456
-        + (instr('0123456789ABCDEF', substr(hex(address), 2, 1)) - 1) * 16777216
-        + (instr('0123456789ABCDEF', substr(hex(address), 3, 1)) - 1) * 1048576
-        + (instr('0123456789ABCDEF', substr(hex(address), 4, 1)) - 1) * 65536
-        + (instr('0123456789ABCDEF', substr(hex(address), 5, 1)) - 1) * 4096
-        + (instr('0123456789ABCDEF', substr(hex(address), 6, 1)) - 1) * 256
-        + (instr('0123456789ABCDEF', substr(hex(address), 7, 1)) - 1) * 16
-        + (instr('0123456789ABCDEF', substr(hex(address), 8, 1)) - 1) AS n
+        iif(address6 IS NULL, -- the value of an octet is its place among all but 0
+            (SELECT (instr(octets, substr(address, 1, 1)) << 24) + (instr(octets, substr(address, 2, 1)) << 16)
+                + (instr(octets, substr(address, 3, 1)) << 8) + instr(octets, substr(address, 4, 1))
+            FROM (SELECT x'0102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f404142434445464748494a4b4c4d4e4f505152535455565758595a5b5c5d5e5f606162636465666768696a6b6c6d6e6f707172737475767778797a7b7c7d7e7f808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9fa0a1a2a3a4a5a6a7a8a9aaabacadaeafb0b1b2b3b4b5b6b7b8b9babbbcbdbebfc0c1c2c3c4c5c6c7c8c9cacbcccdcecfd0d1d2d3d4d5d6d7d8d9dadbdcdddedfe0e1e2e3e4e5e6e7e8e9eaebecedeeeff0f1f2f3f4f5f6f7f8f9fafbfcfdfeff' AS octets) AS all_octets),
+            NULL) AS n
     FROM dns_record
     WHERE state = 1
     GROUP BY version -- or SQLite would compute `hex` and `n` anew wherever they are used
@@ -453,16 +453,22 @@ FROM (
 )
 GROUP BY pool_id;
 
+-- Each table is grouped once, because none has an index by which a network could find its rows.
 CREATE VIEW networks AS
 SELECT
     network.name AS network,
-    (SELECT group_concat((s.id >> 24) || '.' || (s.id >> 16 & 255) || '.' || (s.id >> 8 & 255) || '.' || (s.id & 255) || '/' || s.prefix_length, ' ')
-        FROM subnet AS s WHERE s.network_id = network.id) AS subnets,
-    (SELECT count(*) FROM pool AS p JOIN subnet AS s ON s.id = p.subnet_id
-        WHERE s.network_id = network.id) AS pools,
-    (SELECT count(*) FROM subnet AS s CROSS JOIN reservation AS r ON r.subnet_id = s.id -- this order gets a temporary index
-        WHERE s.network_id = network.id) + (SELECT count(*) FROM reservation WHERE network6 = network.name) AS reservations
-FROM network;
+    +u.subnets AS subnets,
+    coalesce(u.pools, 0) AS pools,
+    coalesce(u.reservations, 0) + (SELECT count(*) FROM reservation WHERE network6 = network.name) AS reservations
+FROM network
+LEFT JOIN (
+    SELECT s.network_id, sum(p.n) AS pools, sum(r.n) AS reservations,
+        group_concat(printf('%d.%d.%d.%d/%d', s.id >> 24, s.id >> 16 & 255, s.id >> 8 & 255, s.id & 255, s.prefix_length), ' ') AS subnets
+    FROM subnet AS s
+    LEFT JOIN (SELECT subnet_id, count(*) AS n FROM pool GROUP BY subnet_id) AS p ON p.subnet_id = +s.id
+    LEFT JOIN (SELECT subnet_id, count(*) AS n FROM reservation GROUP BY subnet_id) AS r ON r.subnet_id = +s.id
+    GROUP BY s.network_id
+) AS u ON u.network_id = +network.id;
 
 -- The recent versions of the settings, each with its source text. One of them is current.
 CREATE VIEW settings AS
