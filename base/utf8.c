@@ -62,7 +62,7 @@ bool utf8_is_hidden(uint32_t code)
 bool utf8_is_valid(struct bytes b)
 {
     for (size_t i = 0; i < b.n;) {
-        size_t length = utf8_length(b.at + i, b.n - i);
+        size_t length = b.at[i] < 0x80 ? 1 : utf8_length(b.at + i, b.n - i);
 
         if (length == 0) {
             return false;

@@ -59,3 +59,13 @@ bool items_next(struct bytes *items, struct bytes *ret_item)
     *items = at < items->n ? bytes_of(items->at + at + 1, items->n - at - 1) : bytes_of(NULL, 0);
     return true;
 }
+
+bool items_is_plain(struct bytes text)
+{
+    for (size_t i = 0; i < text.n; i++) {
+        if (text.at[i] < ' ' || text.at[i] > '~' || text.at[i] == '"' || text.at[i] == '\\') {
+            return false;
+        }
+    }
+    return true;
+}

@@ -16,4 +16,7 @@ bool items_open(struct bytes text, char open, struct bytes *ret_items);
  * and is empty where a comma is too many. */
 bool items_next(struct bytes *items, struct bytes *ret_item);
 
+/* Returns true if @text stands for itself between the quotes of a JSON string, and is ASCII. */
+bool items_is_plain(struct bytes text);
+
 #endif

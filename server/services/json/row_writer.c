@@ -1,5 +1,6 @@
 #include "server/services/json/row_writer.h"
 
+#include "server/services/json/items.h"
 #include "server/services/json/rows.h"
 
 struct row_writer row_begin(FILE *out)
@@ -10,14 +11,11 @@ struct row_writer row_begin(FILE *out)
 
 static void put_string(struct row_writer *w, const char *text)
 {
-    size_t n = 0;
+    const struct bytes all = bytes_of_text(text);
 
-    while (text[n] >= ' ' && text[n] <= '~' && text[n] != '"' && text[n] != '\\') {
-        n++;
-    }
-    if (text[n] == '\0') {
+    if (items_is_plain(all)) {
         (void)fputc_unlocked('"', w->out);
-        (void)fwrite_unlocked(text, 1, n, w->out);
+        (void)fwrite_unlocked(text, 1, all.n, w->out);
         (void)fputc_unlocked('"', w->out);
         return;
     }

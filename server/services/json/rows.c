@@ -7,17 +7,21 @@
 #include "base/err.h"
 #include "base/memory.h"
 #include "base/printable.h"
+#include "server/services/json/items.h"
 #include "server/services/json/real.h"
 
-enum { DUMP_FLAGS = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_ENCODE_ANY | JSON_SHORT_REALS };
+enum { DUMP_FLAGS = JSON_ENSURE_ASCII | JSON_ENCODE_ANY | JSON_SHORT_REALS };
+
+/* For a list of the API that is asked for at once, because each page would sort all its rows. */
+enum { WHOLE_LIST_BYTES_MAX = 4 * ROWS_BYTES_MAX };
 
 struct builder {
     enum rows_shape shape;
-    unsigned n_columns, n_rows;
-    json_t *names; /* an array of strings */
-    FILE *out;
+    unsigned n_rows;
+    json_t *names;  /* an array of strings */
+    FILE *out;      /* of this thread alone */
     size_t n_bytes; /* written to `out` */
-    size_t bytes_max;
+    size_t bytes_max, row_max;
     char last[ROWS_LAST_MAX];
     bool has_failed, is_full;
 };
@@ -26,7 +30,7 @@ static void put(struct builder *b, const char *text, size_t n)
 {
     b->is_full = b->is_full || n > b->bytes_max - b->n_bytes;
     if (!b->is_full) {
-        b->has_failed = fwrite(text, 1, n, b->out) != n || b->has_failed;
+        b->has_failed = fwrite_unlocked(text, 1, n, b->out) != n || b->has_failed;
         b->n_bytes += n;
     }
 }
@@ -85,22 +89,41 @@ static void take_columns(void *data, unsigned n, const char *const *names)
 {
     struct builder *b = data;
 
-    b->n_columns = n;
     for (unsigned i = 0; i < n; i++) {
         b->has_failed = json_array_append_new(b->names, rows_text(names[i])) != 0 || b->has_failed;
     }
 }
 
-/* Numbers keep SQLite's formatting, which is valid JSON except for infinities. */
-static json_t *cell_value(const struct query_cell *cell)
+static void put_literal(struct builder *b, const char *json)
+{
+    put(b, json, strlen(json));
+}
+
+static void put_text(struct builder *b, const char *text)
+{
+    if (!items_is_plain(bytes_of_text(text))) {
+        dump(b, rows_text(text));
+        return;
+    }
+    put_literal(b, "\"");
+    put_literal(b, text);
+    put_literal(b, "\"");
+}
+
+/* A real number that JSON cannot have, such as an infinity, becomes a string. */
+static void put_cell(struct builder *b, const struct query_cell *cell)
 {
     if (cell->text == NULL) {
-        return json_null();
+        put_literal(b, "null");
+    } else if (!cell->is_number) {
+        put_text(b, cell->text);
+    } else if (cell->text[strspn(cell->text, "-0123456789")] == '\0') {
+        put_literal(b, cell->text);
+    } else {
+        json_t *real = json_loads(cell->text, JSON_DECODE_ANY, NULL);
+
+        dump(b, real != NULL ? real : rows_text(cell->text));
     }
-
-    json_t *number = cell->is_number ? json_loads(cell->text, JSON_DECODE_ANY, NULL) : NULL;
-
-    return number != NULL ? number : rows_text(cell->text);
 }
 
 /* The views name their columns of times in these ways. */
@@ -113,36 +136,39 @@ static bool is_time_column(const char *name)
            strcmp(name, "cluster_time") == 0;
 }
 
-/* Like cell_value(), but gives a time of the views in RFC 3339. */
-static json_t *member_value(const char *name, const struct query_cell *cell)
+/* Gives a time of the views in RFC 3339. */
+static void put_member(struct builder *b, const char *name, const struct query_cell *cell)
 {
     enum { LENGTH = sizeof "2026-03-02 12:24:00.000" - 1, SPACE = sizeof "2026-03-02" - 1 };
 
-    char time[LENGTH + 1];
+    char time[LENGTH + 2] = "";
 
-    if (cell->text == NULL || strlen(cell->text) != LENGTH || name == NULL ||
-        !is_time_column(name)) {
-        return cell_value(cell);
+    put_text(b, name);
+    put_literal(b, ":");
+    if (cell->text == NULL || strlen(cell->text) != LENGTH || !is_time_column(name)) {
+        put_cell(b, cell);
+        return;
     }
     memcpy(time, cell->text, LENGTH);
     time[SPACE] = 'T';
     time[LENGTH] = 'Z';
-    return json_stringn(time, sizeof time);
+    put_text(b, time);
 }
 
-static json_t *row_value(struct builder *b, unsigned n, const struct query_cell *cells)
+static void put_row(struct builder *b, unsigned n, const struct query_cell *cells)
 {
-    json_t *row = b->shape == ROWS_AS_ARRAYS ? json_array() : json_object();
+    const bool is_array = b->shape == ROWS_AS_ARRAYS;
 
-    for (unsigned i = 0; i < n && row != NULL; i++) {
-        const char *name = json_string_value(json_array_get(b->names, i));
-        int r = b->shape == ROWS_AS_ARRAYS
-                    ? json_array_append_new(row, cell_value(&cells[i]))
-                    : json_object_set_new(row, name, member_value(name, &cells[i]));
-
-        b->has_failed = r != 0 || b->has_failed;
+    put_literal(b, is_array ? "[" : "{");
+    for (unsigned i = 0; i < n && !b->has_failed; i++) {
+        put_literal(b, i == 0 ? "" : ",");
+        if (is_array) {
+            put_cell(b, &cells[i]);
+        } else {
+            put_member(b, json_string_value(json_array_get(b->names, i)), &cells[i]);
+        }
     }
-    return row;
+    put_literal(b, is_array ? "]" : "}");
 }
 
 static bool is_too_long(const struct builder *b, unsigned n, const struct query_cell *cells)
@@ -152,7 +178,7 @@ static bool is_too_long(const struct builder *b, unsigned n, const struct query_
     for (unsigned i = 0; i < n; i++) {
         all += cells[i].text == NULL ? 0 : strlen(cells[i].text);
     }
-    return all > b->bytes_max;
+    return all > b->row_max;
 }
 
 /* A row that exceeds the limit is not started, or is rolled back. */
@@ -164,8 +190,8 @@ static bool take_row(void *data, unsigned n, const struct query_cell *cells)
     if (is_too_long(b, n, cells)) {
         return false;
     }
-    put(b, b->n_rows == 0 ? "[" : ",\n", b->n_rows == 0 ? 1 : 2);
-    dump(b, row_value(b, n, cells));
+    put_literal(b, b->n_rows == 0 ? "[" : ",\n");
+    put_row(b, n, cells);
     if (b->is_full) {
         b->n_bytes = before;
         return false;
@@ -201,11 +227,10 @@ int rows_run(
     enum rows_shape shape,
     struct rows *ret_rows)
 {
-    struct builder b = {
-        .shape = shape,
-        .names = json_array(),
-        .bytes_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT),
-    };
+    const bool is_whole_list = shape == ROWS_AS_OBJECTS && limits->rows > ROWS_MAX;
+    const size_t max = memory_limit(
+        is_whole_list ? WHOLE_LIST_BYTES_MAX : ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT);
+    struct builder b = { .shape = shape, .names = json_array(), .bytes_max = max, .row_max = max };
     struct rows rows = { .n = 0 };
     size_t size = 0;
     int r = ERR_NOMEM;
@@ -247,13 +272,10 @@ static bool write_row(void *data, unsigned n, const struct query_cell *cells)
     if (is_too_long(b, n, cells)) {
         return false;
     }
-
-    json_t *row = row_value(b, n, cells);
-
-    b->has_failed = b->has_failed || row == NULL ||
-                    !(b->n_rows == 0 ? write_head(b) : fputs(",\n", b->out) >= 0) ||
-                    json_dumpf(row, b->out, DUMP_FLAGS) != 0;
-    json_decref(row);
+    b->has_failed = b->has_failed || !(b->n_rows == 0 ? write_head(b) : fputs(",\n", b->out) >= 0);
+    if (!b->has_failed) {
+        put_row(b, n, cells);
+    }
     b->n_rows += !b->has_failed;
     return !b->has_failed;
 }
@@ -269,7 +291,8 @@ int rows_write(
         .shape = ROWS_AS_ARRAYS,
         .names = json_array(),
         .out = out,
-        .bytes_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT),
+        .bytes_max = SIZE_MAX,
+        .row_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT),
     };
     const struct query_sink sink = { .data = &b, .columns = take_columns, .row = write_row };
 

@@ -13,6 +13,7 @@
 #include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
 #include "server/services/json/member.h"
+#include "server/services/json/row_writer.h"
 
 /*
  * `leasehold lease import`: loads the leases of another server into the running cluster.
@@ -123,48 +124,74 @@ static void free_rows(struct import_run *run)
 
 /* --- requests to the node --- */
 
-static void set_hex(json_t *o, const char *key, struct bytes value)
+static void put_hex(struct row_writer *w, const char *key, struct bytes value)
 {
     char text[3 * CLIENT_KEY_MAX + 1];
 
     if (value.n > 0) {
-        (void)json_object_set_new(
-            o, key, json_string(bytes_format_hex(value, ':', text, sizeof text)));
+        row_put_text(w, key, bytes_format_hex(value, ':', text, sizeof text));
     }
 }
 
-static json_t *lease_json(const struct plan_lease *l)
+static void put_number(struct row_writer *w, const char *key, int64_t number)
+{
+    char text[sizeof "-9223372036854775808"];
+
+    (void)snprintf(text, sizeof text, "%lld", (long long)number);
+    row_put_literal(w, key, text);
+}
+
+static bool write_lease(FILE *out, const struct plan_lease *l)
 {
     char address[PREFIX6_TEXT_MAX];
-    json_t *o = json_pack(
-        "{s:s, s:i, s:s, s:I, s:s?}",
-        "address",
-        plan_lease_address(l, address),
-        "hw_type",
-        (int)l->hw_type,
-        "state",
-        l->is_released ? "released" : "bound",
-        "started_at_ms",
-        (json_int_t)l->started_at.ms,
-        "network",
-        l->network);
+    struct row_writer w = row_begin(out);
 
-    set_hex(o, "hw_address", l->hw_address);
-    set_hex(o, l->ipv6 == NULL ? "client_id" : "duid", l->client_id);
+    row_put_text(&w, "address", plan_lease_address(l, address));
+    put_number(&w, "hw_type", l->hw_type);
+    put_hex(&w, "hw_address", l->hw_address);
+    put_hex(&w, l->ipv6 == NULL ? "client_id" : "duid", l->client_id);
     if (l->ipv6 != NULL) {
-        (void)json_object_set_new(o, "iaid", json_integer(l->ipv6->iaid));
+        put_number(&w, "iaid", l->ipv6->iaid);
+        row_put_text(&w, "hw_source", l->ipv6->hw_source);
     }
-    if (l->ipv6 != NULL && l->ipv6->hw_source != NULL) {
-        (void)json_object_set_new(o, "hw_source", json_string(l->ipv6->hw_source));
+    if (l->is_released) {
+        row_put_text(&w, "state", "released");
     }
-    if (l->hostname != NULL) {
-        (void)json_object_set_new(o, "hostname", json_string(l->hostname));
+    if (l->network != NULL) {
+        row_put_text(&w, "network", l->network);
     }
-    (void)json_object_set_new(
-        o,
-        "expires_at_ms",
-        instant_is_never(l->expires_at) ? json_null() : json_integer(l->expires_at.ms));
-    return o;
+    row_put_text(&w, "hostname", l->hostname);
+    put_number(&w, "started_at_ms", l->started_at.ms);
+    if (instant_is_never(l->expires_at)) {
+        row_put_literal(&w, "expires_at_ms", "null");
+    } else {
+        put_number(&w, "expires_at_ms", l->expires_at.ms);
+    }
+    return row_end(&w);
+}
+
+/* Returns the body of a request, to be freed; or NULL when out of memory. */
+static char *body_of(struct row *const *rows, unsigned n)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+
+    if (out == NULL) {
+        return NULL;
+    }
+
+    bool is_written = fputs("{\"leases\":[", out) >= 0;
+
+    for (unsigned i = 0; is_written && i < n; i++) {
+        is_written = fputs(i == 0 ? "" : ",", out) >= 0 && write_lease(out, rows[i]->lease);
+    }
+    is_written = is_written && fputs("]}", out) >= 0;
+    if (fclose(out) != 0 || !is_written) {
+        free(text);
+        return NULL;
+    }
+    return text;
 }
 
 /* Interns a network name. Returns NULL for NULL. */
@@ -206,25 +233,21 @@ static void take_result(struct import_run *run, struct row *row, const json_t *r
 static int post_leases(
     struct import_run *run, const char *query, struct row *const *rows, unsigned n)
 {
-    json_t *leases = json_array();
-    const struct node_request request = { .route = REQUEST(import_leases),
-                                          .query = query,
-                                          .file = run->path };
-    struct node_response answer;
-
-    for (unsigned i = 0; i < n; i++) {
-        (void)json_array_append_new(leases, lease_json(rows[i]->lease));
-    }
-
-    json_t *body = json_pack("{s:o}", "leases", leases);
+    char *body = body_of(rows, n);
 
     if (body == NULL) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
 
-    int exit = ctl_send(run->line, &request, body, &answer);
+    const struct node_request request = { .route = REQUEST(import_leases),
+                                          .query = query,
+                                          .body = bytes_of_text(body),
+                                          .type = "application/json",
+                                          .file = run->path };
+    struct node_response answer;
+    const int exit = ctl_send(run->line, &request, NULL, &answer);
 
-    json_decref(body);
+    free(body);
     if (exit != CTL_DONE) {
         return exit;
     }
