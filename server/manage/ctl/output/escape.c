@@ -23,14 +23,30 @@ static size_t print_letter(const char *text, char out[LETTER_MAX])
     return n;
 }
 
+static bool is_plain(char c)
+{
+    return c >= ' ' && c <= '~' && c != '\\';
+}
+
+/* A long table keeps a million of these texts, so they take no more room than they may need. */
+static size_t escaped_size(const char *text)
+{
+    size_t size = 1;
+
+    for (; *text != '\0'; text++) {
+        size += is_plain(*text) ? 1 : strlen("\\xff");
+    }
+    return size;
+}
+
 char *escape_text(const char *text)
 {
-    char *out = malloc(strlen(text) * 4 + 1);
+    char *out = malloc(escaped_size(text));
     char letter[LETTER_MAX];
     char *end = out;
 
     while (out != NULL && *text != '\0') {
-        if (*text >= ' ' && *text <= '~' && *text != '\\') { /* fast path: plain ASCII */
+        if (is_plain(*text)) {
             *end++ = *text++;
             continue;
         }

@@ -60,10 +60,10 @@ size_t terminal_fitting(const char *text, unsigned width, unsigned *ret_taken)
 
     while (text[at] != '\0') {
         const uint8_t *letter = (const uint8_t *)text + at;
-        size_t n = utf8_length(letter, strnlen(text + at, 4));
-        int letter_width = n == 0 ? -1 : wcwidth((wchar_t)utf8_code(letter, n));
+        size_t n = *letter < 0x80 ? 1 : utf8_length(letter, strnlen(text + at, 4));
+        int letter_width = n <= 1 ? 1 : wcwidth((wchar_t)utf8_code(letter, n));
 
-        if (letter_width < 0) { /* not a character in this locale */
+        if (n == 0 || letter_width < 0) { /* not a character in this locale */
             n = n == 0 ? 1 : n;
             letter_width = 1;
         }
