@@ -408,15 +408,12 @@ const char *plan_packed_hex(struct plan *p, const char *value)
 
 const char *plan_octets(struct plan *p, const char *text, unsigned n_octets)
 {
-    const char *packed = plan_packed_hex(p, text);
-    char *octets = arena_alloc(&p->arena, 3 * (size_t)n_octets);
+    uint8_t octets[UINT8_MAX];
+    char printed[3 * sizeof octets];
+    struct writer out = writer_of(octets, sizeof octets);
 
-    if (packed == NULL || octets == NULL || strlen(packed) != 2 + 2 * (size_t)n_octets) {
+    if (!hex_parse_colons(bytes_of_text(text), &out) || writer_done(&out).n != n_octets) {
         return NULL;
     }
-    for (unsigned i = 0; i < n_octets; i++) {
-        memcpy(octets + 3 * (size_t)i, packed + 2 + 2 * (size_t)i, 2);
-        octets[3 * i + 2] = i + 1 == n_octets ? '\0' : ':';
-    }
-    return octets;
+    return plan_text(p, "%s", bytes_format_hex(writer_done(&out), ':', printed, sizeof printed));
 }
