@@ -176,6 +176,20 @@ def test_a_revert_that_is_cut_off_can_be_repeated(lab, node, tmp_path):
     assert entered(node) == before
 
 
+def test_blocks_and_labels_go_before_others_come_back_so_that_a_full_table_stops_no_revert(node, tmp_path):
+    def mark(n):
+        send(node, "PUT", f"/v1/blocks/hw-address/{mac(n)}")
+        send(node, "PUT", f"/v1/labels/hw-address/{mac(n)}", {"label": "Касса"})
+    mark(1)
+    before, file = entered(node), save(node, tmp_path / "backup")
+    send(node, "DELETE", f"/v1/blocks/hw-address/{mac(1)}")
+    send(node, "PUT", f"/v1/labels/hw-address/{mac(1)}", {"label": ""})
+    mark(2)
+    send(node, "POST", REVERT, file.read_bytes())
+    last = node.sql("select fields from events where author is not null order by sequence desc limit 4")[::-1]
+    assert [mac(1) in fields for fields, in last] == [False, True, False, True] and entered(node) == before
+
+
 def test_an_admin_reverts_in_the_dashboard(lab, node, tmp_path):
     file, name = tmp_path / "backup", f"{node.status()['cluster']}-node2-20200101T030000Z.snapshot"
     before = make_mistakes(node, file)

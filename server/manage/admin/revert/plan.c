@@ -272,11 +272,13 @@ static bool plan_blocks(
     return is_good;
 }
 
+/* Blocks and labels are removed before others come back, since their number is limited. */
 static uint64_t rank_of(const struct revert_change *c)
 {
     const struct operator_reservation *row = c->wanted != NULL ? c->wanted : c->current;
 
-    return c->kind == REVERT_RESERVATION ? row->value.address.value : (uint64_t)c->kind << 32;
+    return c->kind == REVERT_RESERVATION ? row->value.address.value
+                                         : (uint64_t)c->kind << 32 | (c->wanted != NULL);
 }
 
 static int by_rank(const void *a, const void *b)
