@@ -155,7 +155,7 @@ def test_an_edit_of_the_subnet_alone_moves_the_rest_on_request(node, tmp_path):
     apply(node, tmp_path, SETTINGS, "--force")
 
 
-def test_25_000_reservations_are_changed_at_once(lab, tmp_path):
+def test_25_000_reservations_are_changed_at_once_and_their_removal_is_undone(lab, tmp_path):
     macs = ["02:" + n.to_bytes(5, "big").hex(":") for n in random.sample(range(1 << 40), 25000)]
 
     def declare(word):
@@ -167,3 +167,6 @@ def test_25_000_reservations_are_changed_at_once(lab, tmp_path):
     assert "imported: 25000 reservations" in declare("old")
     assert "changed: 25000" in declare("new")
     assert column(lab.nodes[2], "select count(*) from reservations where hostname like 'new-%' group by version") == [25000]
+    (tmp_path / "done").write_text(do(lab.nodes[1], "reservation", "remove", "--where", "network=far", "--yes", "--json"))
+    do(lab.nodes[2], "undo", str(tmp_path / "done"))
+    assert column(lab.nodes[1], "select count(*) from reservations where comment like '% new wing'") == [25000]

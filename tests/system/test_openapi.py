@@ -425,7 +425,7 @@ def seen(node):
                 got, given, text = ask(node, method.upper(), at, node.tokens["read"])
                 found.add(check(method.upper(), at, got, given, text))
             if "413" in operation["responses"]:
-                got, given, text = ask_for_text(node, method.upper(), at, b"x" * 8400000)
+                got, given, text = ask_for_text(node, method.upper(), at, b"x" * (16100000 if path == "/v1/undo" else 8400000))
                 found.add(check(method.upper(), at, got, given, text))
     return found
 

@@ -14,7 +14,7 @@ enum {
     API_BACKUP_MAX = 256 * 1024 * 1024,
     API_IMPORT_MAX = 512 * 1024,
     API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* body of a reservation import */
-    API_UNDO_MAX = 8 * 1000 * 1000,
+    API_UNDO_MAX = 16 * 1000 * 1000,
     API_KEA_MAX = 256 * 1024, /* a command of Kea's API, which may list all subnets */
     API_ARGUMENTS_MAX = 12,
     API_MEMBERS_MAX = 4,

@@ -204,10 +204,16 @@ static void refuse_route(struct http_answer *answer, const char *path)
 
 json_t *http_json_body(const struct http_request *request, struct http_answer *answer)
 {
-    json_error_t error;
     const unsigned most = request->needed == ROLE_READ ? 4 * BOUNDED_MESSAGE : BOUNDED_BODY;
-    json_t *body =
-        bounded_load(request->body, 0, memory_limit(most, MEMORY_FOR_REQUEST_BODY), &error);
+
+    return http_json_body_within(request, answer, memory_limit(most, MEMORY_FOR_REQUEST_BODY));
+}
+
+json_t *http_json_body_within(
+    const struct http_request *request, struct http_answer *answer, uint64_t budget)
+{
+    json_error_t error;
+    json_t *body = bounded_load(request->body, 0, budget, &error);
     char cause[JSON_ERROR_TEXT_LENGTH];
     char detail[2 * JSON_ERROR_TEXT_LENGTH];
 

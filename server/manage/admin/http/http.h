@@ -130,6 +130,10 @@ __attribute__((format(printf, 3, 4))) void http_problemf(
  * @answer; 413 if it has too many values. */
 json_t *http_json_body(const struct http_request *request, struct http_answer *answer);
 
+/* The same, with @budget bytes for the keys and values. */
+json_t *http_json_body_within(
+    const struct http_request *request, struct http_answer *answer, uint64_t budget);
+
 /* Stands between a server and the handlers of its routes. */
 typedef void http_dispatch(
     const struct http_route *route, const struct http_request *request, struct http_answer *answer);

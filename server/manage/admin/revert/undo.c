@@ -19,6 +19,10 @@
  * blocks, which have all checks of any other change. Each row must still have the version that the
  * change has given it, and the log compares that when it applies the entry.
  */
+
+/* Parsed, the step for a reservation with a name and a comment takes 1.6 kB. */
+enum { TREE_MAX = CHANGE_SET_MAX * 4096 };
+
 struct plan {
     struct change_set set;
     struct block_change *blocks;
@@ -234,9 +238,10 @@ static json_t *carry_out(
 
 void api_undo(const struct http_request *request, struct http_answer *answer)
 {
+    const uint64_t share = change_set_memory() / 4;
     bool is_forced = false;
     json_t *body = handler_read_flag(request, answer, "force", &is_forced)
-                       ? http_json_body(request, answer)
+                       ? http_json_body_within(request, answer, share < TREE_MAX ? share : TREE_MAX)
                        : NULL;
     struct plan *p = body == NULL ? NULL : calloc(1, sizeof *p);
 
