@@ -118,7 +118,8 @@ def test_a_machine_is_one_whatever_it_is_asked_by(lab, given):
     never = ask(lab, f"machines/{RESERVED}")
     assert (never["name"], never["address"], never["static"], never["seen_at"]) == ("printer", "192.168.77.9", True, None)
     assert ask(lab, "machines")["counts"] == {"all": 8, "online": 7, "new": 7, "static": 1, "blocked": 0, "waiting": 0}
-    assert ids(ask(lab, "machines?unseen=yes")) == [RESERVED]
+    assert ids(ask(lab, "machines?unseen=yes")) == ids(ask(lab, "machines?online=no")) == [RESERVED]
+    assert ask(lab, "machines?static=no&families=ipv4")["total"] == ask(lab, "machines?families=ipv4")["total"] > 0
     told = f"select count(*) from events where kind = 'new-client' and fields like '%hardware={BOX}%'"
     assert wait_for(lambda: lab.nodes[1].sql(told) == [(1,)])  # once, though it has started in three stages
 

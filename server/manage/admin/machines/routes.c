@@ -92,7 +92,9 @@ static bool read_flags(
         if (!handler_read_flag(request, answer, flags[i].name, &is_set)) {
             return false;
         }
-        q->is |= is_set ? flags[i].is : 0;
+        if (http_argument(request, flags[i].name) != NULL) {
+            *(is_set ? &q->is : &q->is_not) |= flags[i].is;
+        }
     }
     return true;
 }
@@ -116,7 +118,7 @@ static bool read_families(
     for (unsigned i = 0; families != NULL && i < ARRAY_LENGTH(choices); i++) {
         if (strcmp(families, choices[i].name) == 0) {
             q->is |= choices[i].is;
-            q->is_not = both & ~choices[i].is;
+            q->is_not |= both & ~choices[i].is;
             return true;
         }
     }
@@ -174,7 +176,7 @@ bool machines_visit(
     json_t *found = machines_find(request, answer, &q);
     const bool is_found = found != NULL;
 
-    *ret_is_narrowed = q.where.n > 0 || q.is != 0 ||
+    *ret_is_narrowed = q.where.n > 0 || (q.is | q.is_not) != 0 ||
                        (q.search != NULL && pasted_trim(bytes_of_text(q.search)).n > 0);
     json_decref(found);
     return is_found;
