@@ -180,9 +180,31 @@ def test_revoked_leases_are_not_renewed_and_the_others_are(lab):
     assert run(lab, "lease revoke --yes", "network=vlan40").stdout == "selected: 0 leases\n"
     assert run(lab, "lease release --force --yes", "network=vlan40").stdout.endswith("released 600 leases\n")
     assert set(listed(lab, "lease list", "state", "network=vlan40")) == {"released"}
+    assert ask(lab, "machines:release?network=lan&online=no", "POST", {"force": True})["selected"] == 0
     assert renews(DESK)
     run(lab, "lease revoke --yes", "hostname=desk")
     assert not renews(DESK) and renews(SCOPE)
+
+
+def test_a_confirmation_spares_the_leases_that_have_begun_since_the_dry_run(lab):
+    def lease(n, name):
+        ask(lab, "leases:import", "POST", {"leases": [
+            {"address": f"10.40.203.{n}", "hw_address": f"02:00:00:0a:00:0{n}", "hostname": name, "expires_at_ms": None}]})
+
+    def release(names, status=200):
+        return ask(lab, f"leases:release?hostname={names}", "POST", {"force": True}, status, **{"If-Match": f'"{etag}"'})
+    for n, name in enumerate(("busy-gone", "busy-shown", "busy-shown-too", "busier", "busier-too"), 1):
+        lease(n, name)
+    lease(6, "busy-last")
+    etag = ask(lab, "leases:release?hostname=busy-*&dry-run=yes", "POST", {"force": True})["etag"]
+    run(lab, "lease release 10.40.203.1 --force")
+    lease(7, "busy-new")
+    lease(8, "busy-newer")
+    release("bus*", 412)
+    assert release("busy-*")["changed"] == 3
+    left = listed(lab, "lease list", "hostname", "hostname=bus*", "state=bound")
+    assert left == ["busier", "busier-too", "busy-new", "busy-newer"]
+    run(lab, "lease release --force --yes", "hostname=bus*")
 
 
 def test_a_limited_token_changes_nothing_if_a_late_batch_is_of_another_network(lab):
@@ -218,6 +240,9 @@ def test_the_page_changes_all_clients_of_a_network_and_nothing_in_another(lab, t
         page.click("Remove their reservations")
         page.sees("Remove 10 reservations", "and 5 more")
         page.looks_right("select-remove")
+        ask(lab, "reservations/192.168.77.40", "PUT", {"hw-address": "02:00:00:00:03:00", "address": "192.168.77.40"})
+        page.click("Remove")
+        page.sees("The list has changed meanwhile", "Remove 10 reservations")
         page.click("Remove")
         page.click("Change them here")
         page.sees("Removed 10 reservations.")

@@ -1,5 +1,5 @@
 // Changes all clients of a list at once. The node selects the rows, shows them in a dry run, and
-// then changes exactly those.
+// then changes those.
 
 import { ask, ifMatch, mayChange } from "./ask.js";
 import { at, button, h } from "./dom.js";
@@ -57,8 +57,9 @@ const hitsOf = ({ selected, sample }) => h("ul", { class: "plain-list first" },
 /**
  * @param {Act} one
  * @param {Record<string, string>} filter
+ * @param {boolean} isAgain the list has changed since it was shown
  */
-async function review(one, filter) {
+async function review(one, filter, isAgain = false) {
   const path = `machines:${one.route}?${new URLSearchParams(filter)}`;
   const body = one.promise ? { force: true } : undefined;
   // Whether to outdate a file of the settings is asked when the change is made.
@@ -71,11 +72,17 @@ async function review(one, filter) {
     title: `${one.verb} ${plural(plan.selected, one.noun)}`,
     verb: one.verb,
     isGrave: true,
-    says: [hitsOf(plan), one.purpose, one.isFinal && "This cannot be undone."],
+    says: [isAgain && "The list has changed meanwhile, so nothing was done. It now has these:",
+      hitsOf(plan), one.purpose, one.isFinal && "This cannot be undone."],
     fields: [one.promise && field(one.promise, { name: "sure", type: "checkbox", required: true })],
     act: mindingFile(async () => {
-      const done = await sendEdit("POST", path, body, ifMatch(plan.etag));
-      return doneWith(`${one.done} ${plural(done.changed, one.noun)}.`, done);
+      try {
+        const done = await sendEdit("POST", path, body, ifMatch(plan.etag));
+        return doneWith(`${one.done} ${plural(done.changed, one.noun)}.`, done);
+      } catch (/** @type {any} */ error) {
+        if (error.status !== 412 || error.problem.changed) throw error;
+        return review(one, filter, true);
+      }
     }),
   });
   return ASKS;

@@ -1,5 +1,6 @@
 #include "server/manage/admin/acts/act.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -49,11 +50,59 @@ static int compare_rows(const void *a, const void *b)
     return order != 0 ? order : bytes_compare(one->key, other->key);
 }
 
+/*
+ * On a busy site, leases begin and end between a dry run and its confirmation. So their etag has
+ * their number, and the lower bits of a time: those that begin after it were not shown.
+ */
+enum { COUNT_BITS = 17, TIME_BITS = 36, IN_FLIGHT_MS = 60000, ETAG_LIFE_MS = 24 * 3600 * 1000 };
+
+static_assert(ACT_LEASES_MAX < 1 << COUNT_BITS, "the etag has the number of leases");
+
+static uint64_t low_bits(uint64_t value, unsigned n)
+{
+    return value & ((UINT64_C(1) << n) - 1);
+}
+
+/* The present would not do as that time, because this node may have yet to see the last leases. */
+static uint64_t etag_of_leases(const struct act *act)
+{
+    struct instant newest = instant_add_ms(act->now, -IN_FLIGHT_MS);
+
+    for (size_t i = 0; i < act->n; i++) {
+        newest = instant_max(newest, act->rows[i].started_at);
+    }
+    return low_bits((uint64_t)newest.ms, TIME_BITS) << COUNT_BITS | act->n;
+}
+
+/* Leaves out the leases that are newer than the dry run with the etag @seen. Returns false if more
+ * remain than it has counted, or if @seen is from no recent one. */
+static bool keep_shown_leases(struct act *act, uint64_t seen)
+{
+    /* The clock of this node may be behind that of the other. */
+    const struct instant end = instant_add_ms(act->now, IN_FLIGHT_MS);
+    const int64_t age_ms = (int64_t)low_bits((uint64_t)end.ms - (seen >> COUNT_BITS), TIME_BITS);
+    size_t n = 0;
+
+    if (act->n > 0 && age_ms > ETAG_LIFE_MS) {
+        return false;
+    }
+    for (size_t i = 0; i < act->n; i++) {
+        if (act->rows[i].started_at.ms <= end.ms - age_ms) {
+            act->rows[n++] = act->rows[i];
+        }
+    }
+    act->n = n;
+    return n <= low_bits(seen, COUNT_BITS);
+}
+
 /* Returns a number that stands for the rows, and that JavaScript can hold. It is never 0. */
 static uint64_t etag_of(const struct act *act)
 {
     uint64_t sum = 0;
 
+    if (act->has_leases) {
+        return etag_of_leases(act);
+    }
     for (const struct act_row *r = act->rows; r < act->rows + act->n; r++) {
         const struct bytes address =
             bytes_of_text(r->shown.address == NULL ? "" : r->shown.address);
@@ -176,7 +225,7 @@ static void explain_stop(const struct act *act, json_t *result)
 }
 
 /* Returns false, with the answer filled in, unless the caller can have meant these rows. */
-static bool is_meant(const struct act *act, bool is_dry_run, uint64_t etag)
+static bool is_meant(struct act *act, bool is_dry_run)
 {
     uint64_t seen = 0;
 
@@ -192,7 +241,8 @@ static bool is_meant(const struct act *act, bool is_dry_run, uint64_t etag)
             NULL);
         return false;
     }
-    if (seen != UINT64_MAX && seen != etag) {
+    if (seen != UINT64_MAX &&
+        !(act->has_leases ? keep_shown_leases(act, seen) : seen == etag_of(act))) {
         http_problem(
             act->answer,
             MHD_HTTP_PRECONDITION_FAILED,
@@ -204,13 +254,12 @@ static bool is_meant(const struct act *act, bool is_dry_run, uint64_t etag)
     return true;
 }
 
-static void answer_sorted(const struct act *act)
+static void answer_sorted(struct act *act)
 {
-    const uint64_t etag = etag_of(act);
     bool is_dry_run = false;
 
     if (!handler_read_flag(act->request, act->answer, "dry-run", &is_dry_run) ||
-        !is_meant(act, is_dry_run, etag) || !run_all(act, NULL)) {
+        !is_meant(act, is_dry_run) || !run_all(act, NULL)) {
         return;
     }
 
@@ -223,7 +272,7 @@ static void answer_sorted(const struct act *act)
         "changed",
         0,
         "etag",
-        (json_int_t)etag,
+        (json_int_t)etag_of(act),
         "sample",
         sample_of(act),
         "note",

@@ -20,6 +20,7 @@ struct act_row {
     struct lease_address address; /* all zero if it has none */
     struct bytes key;             /* of a lease's client, or what a block is of */
     uint64_t id, version;         /* of a reservation; or the kind and version of a block */
+    struct instant started_at;    /* of a lease */
     bool is_in_settings;          /* all of these are one batch, and so one new version */
 
     struct act_texts { /* for people; each may be NULL */
@@ -44,6 +45,8 @@ struct act {
     size_t max;       /* of the rows */
     bool is_narrowed; /* the request has a condition */
     const char *note; /* on the selection, or NULL */
+    bool has_leases;
+    struct instant now; /* cluster time of the selection, if it has a lease */
 
     struct act_row *rows;
     size_t n, capacity;

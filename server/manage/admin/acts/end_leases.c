@@ -130,9 +130,13 @@ static void add_lease(void *data, const struct found_lease *found, struct instan
         lease_address_format(&found->rank.address, address), texts[0], texts[1], texts[2]
     };
 
+    act->now = now;
     act_add(
         act,
-        (struct act_row){ .address = found->rank.address, .key = l->client_key, .shown = shown });
+        (struct act_row){ .address = found->rank.address,
+                          .key = l->client_key,
+                          .started_at = l->started_at,
+                          .shown = shown });
 }
 
 static void end_leases(
@@ -143,7 +147,12 @@ static void end_leases(
 {
     const struct lease_ending ending = one_lease_ending(request, is_release);
     struct act act = {
-        .request = request, .answer = answer, .run = run, .data = &ending, .max = ACT_LEASES_MAX
+        .request = request,
+        .answer = answer,
+        .run = run,
+        .data = &ending,
+        .max = ACT_LEASES_MAX,
+        .has_leases = true,
     };
     const struct machine_visitor visitor = { .lease = add_lease, .data = &act };
     struct lease_filter filter = { .families = LEASE_IPV4 | LEASE_IPV6 };

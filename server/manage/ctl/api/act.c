@@ -9,7 +9,7 @@
 #include "server/services/json/member.h"
 
 /* The commands that change one row or, with --where, all that the node selects. They show a dry
- * run, and then ask the node for exactly those rows. */
+ * run, and then ask the node for those rows. */
 
 static const char *noun_of(const struct ctl_line *line, long long n)
 {
