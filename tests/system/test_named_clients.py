@@ -78,6 +78,9 @@ def set_up(owner, first, second):
             f"/ip firewall filter add chain=forward action=accept protocol=icmp icmp-options=0:0 dst-address=192.168.1.{node}"
             """ comment="Leasehold's pings" place-before=[:pick [find where chain=forward dynamic=no] 0]""" for node in (2, 3)]
     owner.looks_right("setup-relays")
+    assert owner.driver.execute_script(  # no DHCP is answered at a cluster address outside the subnets
+        "return import('/dashboard/setup_routers.js').then((m) => m.serverAddresses(arguments[0]))",
+        [{"subnet": "192.168.1.3/32"}, {"subnet": "fd00::/64"}]) == ["ADDRESS_OF_NODE_1", "192.168.1.3"]
     owner.start_serving()
     owner.sees("Your cluster serves")
     assert "Not all" not in owner.text()

@@ -48,10 +48,10 @@ export function showProgress() {
   const { members: present, former_members: former } = state.status;
   const recover = present.length > 2 && jobButton("recover"); // a pair's jobs include that
   draw(members, [...present, ...former].map(memberLine), recover && h("p", {}, recover));
-  const facts = JSON.stringify([plan.routers, serverAddresses()]);
+  const facts = JSON.stringify([plan.routers, serverAddresses(plan.subnets)]);
   if (facts !== commandsShown) { // or a selection would be lost
     commandsShown = facts;
-    draw(commands, commandsFor(plan.routers));
+    draw(commands, commandsFor(plan));
   }
 }
 
@@ -157,7 +157,7 @@ function switchTask() {
       "Clients appear on the dashboard as they ask for an address.",
       !done.whole && warning("Not all leases were taken over.",
         "The report names the others. Their clients may get a new address."),
-      plan.routers.length > 0 && folded("Commands for the routers", commandsFor(plan.routers)),
+      plan.routers.length > 0 && folded("Commands for the routers", commandsFor(plan)),
       done.whole ? folded("Report", report(done.report)) : report(done.report),
       h("p", {}, button("Open the dashboard", openDashboard, "main")));
   };

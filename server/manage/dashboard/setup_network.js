@@ -36,6 +36,8 @@ export const plan = {
   files: draft.files ?? [],
   /** @type {import("./setup_routers.js").Router[]} */
   routers: [],
+  /** @type {import("./setup_routers.js").Planned} */
+  subnets: [],
   /** @type {Promise<unknown>} ends when the last change is checked */
   checked: Promise.resolve(),
 };
@@ -166,6 +168,7 @@ function show(result) {
     result.questions.find((/** @type {any} */ q) => q.needed && isOpen(q))?.title ?? "";
   plan.charset = answers.charset;
   plan.routers = result.commands ?? [];
+  plan.subnets = result.subnets ?? [];
   if (result.suggested) {
     showSuggestions(result.answers);
   }

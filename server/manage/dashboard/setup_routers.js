@@ -1,6 +1,7 @@
 // Prints the commands that turn the old RouterOS routers from DHCP servers into relays.
 
 import { copyButton } from "./add_node.js";
+import { toNumber, toSubnet } from "./address.js";
 import { h } from "./dom.js";
 import { state } from "./state.js";
 import { naming } from "./verbatim.js";
@@ -15,10 +16,30 @@ import { naming } from "./verbatim.js";
  * @property {string[]} duties
  */
 
-/** @returns {string[]} the addresses at which the servers answer relays */
-export const serverAddresses = () => state.status.members
+/** @typedef {{subnet: string}[]} Planned the subnets of settings that are not in force yet */
+
+const UNKNOWN = "ADDRESS_OF_NODE_";
+
+/**
+ * Before the first settings, a node is known only by its cluster address. It will answer there if
+ * that is in one of the subnets.
+ * @param {{address: string}} member
+ * @param {Planned} planned
+ */
+function plannedAddress(member, planned) {
+  const [address] = member.address.split(":");
+  const isInside = planned.map(({ subnet }) => toSubnet(subnet))
+    .some(({ first, last }) => first <= toNumber(address) && toNumber(address) <= last);
+  return isInside ? address : null;
+}
+
+/**
+ * @param {Planned} planned
+ * @returns {string[]} the addresses at which the servers answer relays
+ */
+export const serverAddresses = (planned = []) => state.status.members
   .filter((/** @type {any} */ m) => !m.witness && m.address)
-  .map((/** @type {any} */ m) => m.dhcp_address ?? `ADDRESS_OF_NODE_${m.node}`);
+  .map((/** @type {any} */ m) => m.dhcp_address ?? plannedAddress(m, planned) ?? UNKNOWN + m.node);
 
 /**
  * A ping can leave through one router and its reply return through the other, whose default
@@ -31,11 +52,12 @@ const acceptPingReplies = (node) => "/ip firewall filter add chain=forward actio
 
 /**
  * @param {Router} router
+ * @param {string[]} addresses of the servers
  * @param {string[]} rules for its firewall
  */
-function scriptOf({ file, name, servers, relays, duties }, rules) {
+function scriptOf({ file, name, servers, relays, duties }, addresses, rules) {
   const lines = [...servers,
-    ...relays.map((command) => `${command} dhcp-server=${serverAddresses()}`), ...duties, ...rules];
+    ...relays.map((command) => `${command} dhcp-server=${addresses}`), ...duties, ...rules];
   const script = h("pre", { class: "script" }, lines.map((line) => h("code", {}, `${line}\n`)));
   return h("div", { class: "router", role: "group", "aria-label": name ?? file },
     h("p", { class: "pair" },
@@ -43,9 +65,10 @@ function scriptOf({ file, name, servers, relays, duties }, rules) {
     script);
 }
 
-/** @param {Router[]} all */
-export function commandsFor(all) {
-  const rules = all.length > 1 ? serverAddresses().map(acceptPingReplies) : [];
+/** @param {{routers: Router[], subnets: Planned}} plan */
+export function commandsFor({ routers: all, subnets }) {
+  const addresses = serverAddresses(subnets);
+  const rules = all.length > 1 ? addresses.map(acceptPingReplies) : [];
   const routers = all.filter((r) => [r.servers, r.relays, r.duties, rules].flat().length > 0);
   const hasRelays = routers.some((router) => router.relays.length > 0);
   const whose = routers.length > 1 ? "each router's" : "the router's";
@@ -55,8 +78,11 @@ export function commandsFor(all) {
       routers[0].duties.length > 0
         && " It also keeps the address lists and speed limits of your static leases.",
       rules.length > 0 && " The firewall rules let the replies to the nodes' pings pass."),
-    hasRelays && serverAddresses().length === 1
+    hasRelays && addresses.some((address) => address.startsWith(UNKNOWN))
+      && h("p", {}, `First replace each ${UNKNOWN}... by an address that this node has in one of `,
+        "the networks that it will serve."),
+    hasRelays && addresses.length === 1
       && h("p", {}, "If you want a second server, add it first, so that the relays name it too."),
-    routers.map((router) => scriptOf(router, rules)),
+    routers.map((router) => scriptOf(router, addresses, rules)),
     h("small", {}, "These commands follow MikroTik's manual, but have not run on a real router.")];
 }

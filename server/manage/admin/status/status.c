@@ -134,17 +134,6 @@ static const char *host_of(const struct collector *l, uint32_t node)
     return host == NULL ? NULL : status_text(l->arena, bytes_of_text(host));
 }
 
-/* Before the first settings there are no links. The set-up then goes by the cluster address. */
-static const char *dhcp_address_of(const struct collector *l, const struct replica_peer *p)
-{
-    const char *at = address_of(l, p);
-
-    if (network_map_version(store_map(l->sources->store)) == 0) {
-        return status_print(l->arena, "%.*s", (int)strcspn(at, ":"), at);
-    }
-    return status_address(l->arena, relays_destination(l->sources, p->node));
-}
-
 static struct status_member member_of(
     const struct collector *l, const struct replica_peer *p, const struct served_member *served)
 {
@@ -182,7 +171,7 @@ static struct status_member member_of(
         .installation = advice_installation_name(p->profile.installation),
         .https = https_url(l, p),
         .links = links_of(l, p->node),
-        .dhcp_address = dhcp_address_of(l, p),
+        .dhcp_address = status_address(l->arena, relays_destination(l->sources, p->node)),
         .trouble = trouble[0] == '\0' ? NULL : status_print(l->arena, "%s", trouble),
         .refused = is_refusal,
         .serving = served->n_served > 0 && served->missing.n == 0,
