@@ -82,18 +82,17 @@ struct proposer_ops {
 struct proposer_ops proposer_ops_of(struct replica *r);
 
 enum {
-    OFFERS_MAX = 131072,        /* outstanding offers; the oldest are evicted */
-    OBSERVED_MAX = 65536,       /* clients whose waiting time is tracked (observed.h) */
-    GIVEN_UP_MAX = 65536,       /* clients remembered for a RELEASE or DECLINE */
-    RAPID_COMMITS_MAX = 4096,   /* clients with a rapid commit within OFFERS_LIFE_MS */
-    ANSWERED_MAX = 16384,       /* last replies, kept OFFERS_COPY_MS to detect duplicates */
-    UNRECORDED_MAX = 16384,     /* clients that asked to keep an address without a lease */
-    UNRECORDED_MS = 300000,     /* a rebinding client is silent for a minute or more at a time */
-    RELAYS_MAX = 4096,          /* relay addresses that are excluded from allocation */
-    REFUSED_MAX = 65536,        /* unknown clients recently refused by a rate limit */
-    ADMITTED_MAX = 65536,       /* unknown clients admitted within OFFERS_LIFE_MS */
-    EXCHANGES_MAX = 1920,       /* exchanges waiting for the log; more are dropped */
-    UNKNOWN_WAITING_MAX = 1440, /* of these, for unknown clients: waiting_unknown_max() */
+    OFFERS_MAX = 131072,      /* outstanding offers; the oldest are evicted */
+    OBSERVED_MAX = 65536,     /* clients whose waiting time is tracked (observed.h) */
+    GIVEN_UP_MAX = 65536,     /* clients remembered for a RELEASE or DECLINE */
+    RAPID_COMMITS_MAX = 4096, /* clients with a rapid commit within OFFERS_LIFE_MS */
+    ANSWERED_MAX = 16384,     /* last replies, kept OFFERS_COPY_MS to detect duplicates */
+    UNRECORDED_MAX = 16384,   /* clients that asked to keep an address without a lease */
+    UNRECORDED_MS = 300000,   /* a rebinding client is silent for a minute or more at a time */
+    RELAYS_MAX = 4096,        /* relay addresses that are excluded from allocation */
+    REFUSED_MAX = 65536,      /* unknown clients recently refused by a rate limit */
+    ADMITTED_MAX = 65536,     /* unknown clients admitted within OFFERS_LIFE_MS */
+    EXCHANGES_MAX = 1920,     /* exchanges waiting for the log; more are dropped */
     EXCHANGE_TIMEOUT_MS = 3000,
     BACKLOG_BYTES_MAX = 64 << 20, /* of queued messages: about 150 000 of them */
     BACKLOG_MS = 10000,           /* a queued message is dropped at this age */

@@ -60,6 +60,7 @@ TEST(a_missing_or_torn_file_is_no_copy)
 {
     struct stat st;
 
+    (void)unlink(file_in(dir, BIRTH_FILE_NAME));
     assert_int_equal(birth_file_read(dir), SUSPICION_NONE);
     assert_int_equal(reread(BORN, SUSPICION_NONE, BORN + 3), SUSPICION_COPY);
     assert_int_equal(stat(file_in(dir, BIRTH_FILE_NAME), &st), 0);
@@ -69,29 +70,19 @@ TEST(a_missing_or_torn_file_is_no_copy)
     }
 }
 
-static int set_up(void **state)
-{
-    (void)state;
-    dir_make(dir);
-    return 0;
-}
-
-static int tear_down(void **state)
-{
-    (void)state;
-    dir_remove(dir);
-    return 0;
-}
-
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
-#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-        CASE(the_file_keeps_its_suspicion_and_a_copy_of_it_is_suspected_whatever_that_was),
-        CASE(without_both_times_it_is_no_copy),
-        CASE(a_missing_or_torn_file_is_no_copy),
-#undef CASE
+        cmocka_unit_test(
+            the_file_keeps_its_suspicion_and_a_copy_of_it_is_suspected_whatever_that_was),
+        cmocka_unit_test(without_both_times_it_is_no_copy),
+        cmocka_unit_test(a_missing_or_torn_file_is_no_copy),
     };
 
-    return cmocka_run_group_tests_name("birth_file", tests, NULL, NULL);
+    dir_make(dir);
+
+    const int n_failed = cmocka_run_group_tests_name("birth_file", tests, NULL, NULL);
+
+    dir_remove(dir);
+    return n_failed;
 }
