@@ -38,7 +38,8 @@ def openwrt(networks):
 
 
 def firewall(root, networks):
-    interfaces = "".join(f"<opt{n}><enable>1</enable><descr>vlan{n}</descr><ipaddr>{net(n)}.1</ipaddr><subnet>24</subnet></opt{n}>\n"
+    interfaces = "".join(f"<opt{n}><enable>1</enable><descr>vlan{n}</descr>"
+                         f"<ipaddr>{net(n)}.1</ipaddr><subnet>24</subnet></opt{n}>\n"
                          for n in networks)
     servers = "".join(
         f"<opt{n}><enable>1</enable><range><from>{net(n)}.50</from><to>{net(n)}.249</to></range>\n" +

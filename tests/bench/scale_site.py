@@ -1,7 +1,7 @@
 """The campus of tests/bench/scale: one node with DNS names, and the ways to ask it.
 
-Each network has 100 leases of IPv4, 25 of IPv6 and a delegated prefix, 25 reservations, of which 5 are in the settings, a block, a
-label, and 1000 rows of history."""
+Each network has 100 leases of IPv4, 25 of IPv6 and a delegated prefix, 25 reservations, of which 5 are in the settings, a block,
+a label, and 1000 rows of history."""
 import collections
 import contextlib
 import ipaddress
