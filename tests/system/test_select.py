@@ -191,17 +191,19 @@ def test_a_confirmation_spares_the_leases_that_have_begun_since_the_dry_run(lab)
         ask(lab, "leases:import", "POST", {"leases": [
             {"address": f"10.40.203.{n}", "hw_address": f"02:00:00:0a:00:0{n}", "hostname": name, "expires_at_ms": None}]})
 
-    def release(names, status=200):
-        return ask(lab, f"leases:release?hostname={names}", "POST", {"force": True}, status, **{"If-Match": f'"{etag}"'})
+    def confirm(act, names, status=200):
+        return ask(lab, f"leases:{act}?hostname={names}", "POST", bodies[act], status, **{"If-Match": f'"{etags[act]}"'})
     for n, name in enumerate(("busy-gone", "busy-shown", "busy-shown-too", "busier", "busier-too"), 1):
         lease(n, name)
     lease(6, "busy-last")
-    etag = ask(lab, "leases:release?hostname=busy-*&dry-run=yes", "POST", {"force": True})["etag"]
+    bodies = {"revoke": {}, "release": {"force": True}}
+    etags = {act: ask(lab, f"leases:{act}?hostname=busy-*&dry-run=yes", "POST", body)["etag"] for act, body in bodies.items()}
     run(lab, "lease release 10.40.203.1 --force")
     lease(7, "busy-new")
     lease(8, "busy-newer")
-    release("bus*", 412)
-    assert release("busy-*")["changed"] == 3
+    confirm("release", "busy-*", 412)
+    confirm("revoke", "bus*", 412)
+    assert confirm("revoke", "busy-*")["changed"] == 3
     left = listed(lab, "lease list", "hostname", "hostname=bus*", "state=bound")
     assert left == ["busier", "busier-too", "busy-new", "busy-newer"]
     run(lab, "lease release --force --yes", "hostname=bus*")

@@ -52,7 +52,9 @@ static int compare_rows(const void *a, const void *b)
 
 /*
  * On a busy site, leases begin and end between a dry run and its confirmation. So their etag has
- * their number, and the lower bits of a time: those that begin after it were not shown.
+ * their number, and the lower bits of a time: those that begin after it were not shown. An older
+ * lease can still take the place of one that has left the selection. So a release by force, which
+ * frees addresses that may be in use, has the exact etag.
  */
 enum { COUNT_BITS = 17, TIME_BITS = 36, IN_FLIGHT_MS = 60000, ETAG_LIFE_MS = 24 * 3600 * 1000 };
 
@@ -100,7 +102,7 @@ static uint64_t etag_of(const struct act *act)
 {
     uint64_t sum = 0;
 
-    if (act->has_leases) {
+    if (act->spares_newer) {
         return etag_of_leases(act);
     }
     for (const struct act_row *r = act->rows; r < act->rows + act->n; r++) {
@@ -242,7 +244,7 @@ static bool is_meant(struct act *act, bool is_dry_run)
         return false;
     }
     if (seen != UINT64_MAX &&
-        !(act->has_leases ? keep_shown_leases(act, seen) : seen == etag_of(act))) {
+        !(act->spares_newer ? keep_shown_leases(act, seen) : seen == etag_of(act))) {
         http_problem(
             act->answer,
             MHD_HTTP_PRECONDITION_FAILED,

@@ -45,7 +45,7 @@ struct act {
     size_t max;       /* of the rows */
     bool is_narrowed; /* the request has a condition */
     const char *note; /* on the selection, or NULL */
-    bool has_leases;
+    bool spares_newer;  /* leases that have begun since the dry run do not make it fail */
     struct instant now; /* cluster time of the selection, if it has a lease */
 
     struct act_row *rows;

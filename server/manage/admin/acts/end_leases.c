@@ -152,7 +152,7 @@ static void end_leases(
         .run = run,
         .data = &ending,
         .max = ACT_LEASES_MAX,
-        .has_leases = true,
+        .spares_newer = !ending.is_forced,
     };
     const struct machine_visitor visitor = { .lease = add_lease, .data = &act };
     struct lease_filter filter = { .families = LEASE_IPV4 | LEASE_IPV6 };
