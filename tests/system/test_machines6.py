@@ -10,7 +10,7 @@ from browser import MARKUP, Browser, Keys
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import fqdn, ia_na, ia_pd
 from https import offer
-from lab import wait_for
+from lab import request, wait_for
 from openapi import check
 from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6, Relay6
@@ -319,3 +319,17 @@ def test_a_hook_can_do_without_the_leases_of_ipv6(lab):
     lab.node.ctl("lease", "release", lab.nas.address4, "--force")
     assert wait_for(lambda: f"released 4 {lab.nas.address4}" in told(lab)), told(lab)
     assert client.duid.hex() not in told(lab)
+
+
+def test_the_export_has_the_running_address_of_a_machine_with_many_former_ones(lab):
+    mac, running = "02:00:00:00:60:0a", 20
+    leases = [{"address": f"2001:db8:77::1{0xa0 + n:x}", "duid": "00:04:ff:fd", "iaid": n, "hw_address": mac,
+               "expires_at_ms": None} for n in range(2 * running)]
+    for lease in leases:
+        code, _, text = request(lab.node.socket, "POST", "/v1/leases:import", json.dumps({"leases": [lease]}),
+                                {"Content-Type": "application/json"})
+        assert code == 200, text
+        if lease is not leases[running]:
+            lab.node.ctl("lease", "release", lease["address"], "--force")
+    listed = json.loads(lab.node.ctl("client", "list", "--json"))
+    assert [m.get("addresses6") for m in listed if m.get("hw_address") == mac] == [leases[running]["address"]]

@@ -1,7 +1,7 @@
+#include <stdio.h>
 #include <string.h>
 
 #include "base/own.h"
-#include "base/strbuf.h"
 #include "base/utf8.h"
 #include "proto/dhcp6/duid.h"
 #include "server/manage/admin/leases/oui.h"
@@ -11,7 +11,7 @@
 /* Writes machines as flat rows for GET /v1/machines:export. Empty members are left out, because
  * the answer has all clients at once. */
 
-enum { LISTED_MAX = 16 }; /* IPv6 leases of one machine */
+enum { LISTED_MAX = 16 }; /* addresses, prefixes or DUIDs of one machine */
 
 struct briefs {
     struct scan *scan;
@@ -70,16 +70,25 @@ static void put_flag(struct briefs *b, const char *name, unsigned is)
     }
 }
 
-static void add_once(struct strbuf *list, const char *text, const char *item)
+struct listing {
+    char text[LISTED_MAX * DUID_TEXT_MAX];
+    unsigned n;
+};
+
+static void add_once(struct listing *list, const char *item)
 {
-    const size_t n = strlen(item);
+    char *const text = list->text;
+    const size_t n = strlen(item), end = strlen(text);
 
     for (const char *at = strstr(text, item); at != NULL; at = strstr(at + 1, item)) {
         if ((at == text || at[-1] == ',') && (at[n] == ',' || at[n] == '\0')) {
             return;
         }
     }
-    strbuf_printf(list, "%s%s", text[0] == '\0' ? "" : ",", item);
+    if (list->n < LISTED_MAX) {
+        (void)snprintf(text + end, sizeof list->text - end, "%s%s", list->n == 0 ? "" : ",", item);
+        list->n++;
+    }
 }
 
 static void put_leases6(struct briefs *b, uint32_t group)
@@ -89,29 +98,29 @@ static void put_leases6(struct briefs *b, uint32_t group)
     enum { ADDRESSES, PREFIXES, DUIDS };
 
     const struct scan *s = b->scan;
-    char texts[ARRAY_LENGTH(names)][LISTED_MAX * DUID_TEXT_MAX], item[DUID_TEXT_MAX];
-    struct strbuf lists[ARRAY_LENGTH(names)];
-    uint32_t slot = b->first6[group];
+    char item[DUID_TEXT_MAX];
+    struct listing lists[ARRAY_LENGTH(names)];
     struct lease l;
 
     for (unsigned i = 0; i < ARRAY_LENGTH(names); i++) {
-        lists[i] = strbuf_of(texts[i], sizeof texts[i]);
+        lists[i].text[0] = '\0';
+        lists[i].n = 0;
     }
-    for (unsigned n = 0; slot != 0 && n < LISTED_MAX; slot = b->next6[slot - 1], n++) {
+    for (uint32_t slot = b->first6[group]; slot != 0; slot = b->next6[slot - 1]) {
         const struct lease_v6 *v6 = lease_cache_v6(s->cache, slot - 1);
         const unsigned kind = v6->prefix.length == IP6_BITS ? ADDRESSES : PREFIXES;
 
         if (!lease_cache_at(s->cache, slot - 1, &l)) {
             continue;
         }
-        add_once(&lists[DUIDS], texts[DUIDS], bytes_format_hex(l.client_key, 0, item, sizeof item));
+        add_once(&lists[DUIDS], bytes_format_hex(l.client_key, 0, item, sizeof item));
         if (!v6->is_registration && scan_is_active(s, &l)) {
-            add_once(&lists[kind], texts[kind], prefix6_format_short(v6->prefix, item));
+            add_once(&lists[kind], prefix6_format_short(v6->prefix, item));
         }
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(names); i++) {
-        if (texts[i][0] != '\0') {
-            row_put_text(&b->row, names[i], texts[i]);
+        if (lists[i].n > 0) {
+            row_put_text(&b->row, names[i], lists[i].text);
         }
     }
 }
