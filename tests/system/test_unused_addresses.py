@@ -63,7 +63,7 @@ def test_after_a_power_cut_only_the_earlier_spare_addresses_wait():
         with faults.killed(lab, first, second):
             pass
         serve(lab, desk, POOL - 2 * SPARE)
-        assert "may have given them out on its own. They are free within 6" in why_full(lab, desk, first)
+        assert "may have given them out on its own. They are free within 1 h" in why_full(lab, desk, first)
         assert "import it again after 20" in import_leases(first, earlier)
         first.ctl("verify")
 
@@ -109,7 +109,7 @@ def test_after_the_recovery_of_a_pair_the_rest_waits_an_hour():
         assert wait_for(lambda: not first.is_ready()) and wait_for(recovers, 2 * PATIENCE_S, 1)
         serve(lab, desk, POOL - SPARE)
         said = why_full(lab, desk, first)
-        assert f"recovery or restore: {SPARE}. The first is free within 6" in said and '"steps": ["Wait ' in said
+        assert f"recovery or restore: {SPARE}. The first is free within 1 h" in said and '"steps": ["Wait ' in said
 
 
 def test_no_client_gets_the_address_of_a_router_that_fails_with_its_node():

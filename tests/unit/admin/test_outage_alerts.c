@@ -185,7 +185,8 @@ TEST(with_serve_a_full_pool_blames_the_missing_node_and_not_the_headroom)
     assert_non_null(strstr(alert_of(status), "on its own. They are free within 30 min."));
     status.former_holds.at = &(struct status_former_hold){ lan, 55, 43000, true };
     status.former_holds.n = 1;
-    assert_non_null(strstr(alert_of(status), "or restore: 55. The first is free within 12 h."));
+    assert_non_null(
+        strstr(alert_of(status), "or restore: 55. The first is free within 11 h 57 min."));
 }
 
 int main(void)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/duration.h"
 #include "base/strbuf.h"
 #include "server/manage/admin/status/advice.h"
 #include "storage/state/lineage.h"
@@ -186,10 +187,9 @@ bool holds_need_operator(const struct status_unvouched *n)
 
 static void add_wait(struct strbuf *t, long long wait_s)
 {
-    const long long minutes = wait_s / 60 + 1;
+    char text[DURATION_TEXT_MAX];
 
-    strbuf_printf(
-        t, minutes < 120 ? "%lld min." : "%lld h.", minutes < 120 ? minutes : (minutes + 59) / 60);
+    strbuf_printf(t, "%s.", duration_format((wait_s / 60 + 1) * 60, DURATION_NEAR, text));
 }
 
 static void explain_node(struct alerts *a, const struct status_unvouched *n)
