@@ -45,7 +45,7 @@ class Judge:
         self.stored_at = {}     # by host: when the cluster has last stored its lease for certain
         self.lenders = {}       # by host: the servers without quorum of which one may have given its address
         self.stranded = set()   # the hosts of which such a server has failed
-        self.n_lent = collections.Counter()  # by pool, since quorum was lost
+        self.borrowers = collections.defaultdict(set)  # by pool: the hosts that have needed a spare address in this outage
         self.waits_since = {}   # by host: since when it lacks its reserved address
         self.succeeded = set()  # the hosts whose reservation has gone to another one
         self.full_pools = set()  # these have hardly an unused address
@@ -82,14 +82,18 @@ class Judge:
         self.doubt_left_s = DOUBT_S * self.site.manual.says(NO_SPARES)
 
     def has_spare_for(self, host):
-        return self.doubt_left_s <= 0 and self.n_lent[self.pool_of(host)] <= SPARES
+        return self.doubt_left_s <= 0 and len(self.borrowers[self.pool_of(host)]) <= SPARES
 
     def pool_of(self, host):
         return host.segment.name, host.family, host.name.startswith("phone")
 
+    def is_known(self, host):
+        """A host that waits for its reserved address needs one of the pool, like a new one."""
+        return host.reserved and host not in self.waits_since
+
     def may_get_new(self, host, service):
         """Whether the manual promises an address to @host, which has none."""
-        is_known = host.reserved and host not in self.waits_since
+        is_known = self.is_known(host)
         if self.pool_of(host) in self.full_pools and not is_known:
             return False
         if service == FULL or is_known:
@@ -192,7 +196,8 @@ class Judge:
         """Lets @host send what is due, or the message of @state, and what follows from a NAK."""
         state = state or host.state(self.site.now())
         with self.lock:
-            self.n_lent[self.pool_of(host)] += state == "asks anew" and self.service() == LIMITED and not host.reserved
+            if state == "asks anew" and self.service() == LIMITED and not self.is_known(host):
+                self.borrowers[self.pool_of(host)].add(host)
             is_owed = self.is_owed_answer(host, state)
         host.tried_at = self.site.now()
         is_patient = is_owed and UNANSWERED[state] not in self.faults  # a story that has failed need not be slow too

@@ -144,6 +144,8 @@ class Story:
         self.site.settle(events=False)
         judge.act(new)
         judge.act(old, "renews")
+        # The nodes vouch within seconds. After a skip they take each other for silent, and would not wait for that.
+        assert wait_for(lambda: not self.site.nodes[1].status()["holds"]["closed"]), f"{address} stays held for {old}"
         judge.live(5 * MINUTE_S)
         judge.check_reserved()
 
@@ -352,7 +354,7 @@ class Story:
     def repair(self):
         judge = self.judge
         self.does("all is repaired", self.mend_all)
-        judge.n_lent.clear()
+        judge.borrowers.clear()
         judge.expire()
         judge.check_sql()
         for node in self.site.nodes.values():
