@@ -107,7 +107,7 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void *
     const uint64_t index = raft_last_applied(&r->raft) + 1;
 
     apply(r, index, bytes_of(buf->base, buf->len));
-    if (guard_log_entry(&r->raft, index)->term <= r->start_term) {
+    if (guard_log_term(&r->raft, index) <= r->start_term) {
         r->old_terms_end = store_cluster_time(r->store);
     }
     after_apply(r, buf);

@@ -166,8 +166,8 @@ void mesh_check_address(struct mesh *m, uint64_t now);
 
 /* mesh_greet.c: the exchange of Hello messages */
 void mesh_greet(void *data, struct connection *c); /* sends Hello to a dialled peer */
-/* Handles a Refusal from the peer of @l. */
 void mesh_report_foreign(const struct mesh *m, const struct link *l, const struct connection *c);
+/* Handles a Refusal from the peer of @l. */
 void mesh_refused(
     struct mesh *m, struct link *l, const struct connection *c, const struct peer_refusal *refusal);
 

@@ -1,7 +1,8 @@
 #include "storage/state/hold_pool.h"
 #include "storage/store_unclaimed.h"
 
-/* Counts the addresses and prefixes that no other node may give out. */
+/* Counts the addresses and prefixes that no other node may give out. In an IPv6 pool, the search
+ * for one gives up after CHOICE6_CLAIMED_MAX claimed rows, and so may not find all of these. */
 
 static bool is_own_and_unlent(
     const struct store *s, const struct unclaimed_walk *w, const struct hold_row *row)

@@ -41,10 +41,10 @@ struct act {
     struct http_answer *answer;
     /* Makes one batch. Returns the response to that change, or NULL with the answer filled in. */
     json_t *(*run)(const struct act *act, struct act_batch *batch);
-    const void *data; /* for run() */
-    size_t max;       /* of the rows */
-    bool is_narrowed; /* the request has a condition */
-    const char *note; /* on the selection, or NULL */
+    const void *data;   /* for run() */
+    size_t max;         /* of the rows */
+    bool is_narrowed;   /* the request has a condition */
+    const char *note;   /* on the selection, or NULL */
     bool spares_newer;  /* leases that have begun since the dry run do not make it fail */
     struct instant now; /* cluster time of the selection, if it has a lease */
 

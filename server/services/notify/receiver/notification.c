@@ -30,7 +30,8 @@ static struct character next_character(struct bytes *text)
     return c;
 }
 
-/* C0 and C1 controls, and the Unicode characters that break a line or change its direction. */
+/* C0 and C1 controls, and the Unicode characters that break a line or change its direction. The
+ * rest of utf8_is_hidden() stays in a message, because emoji and some scripts need the joiners. */
 static bool is_control(uint32_t c)
 {
     return c < 0x20 || (c >= 0x7f && c <= 0x9f) || c == 0x061c || c == 0x200e || c == 0x200f ||
