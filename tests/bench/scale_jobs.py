@@ -69,7 +69,6 @@ COMMANDS = [
     "account list", "token list", "notify list", "?sign-in show",
     *(f"sql select+*+from+{view} --format csv" for view in VIEWS),
     "lease revoke --where address=10.* --dry-run", "lease release --where address=10.* --dry-run",
-    "lease revoke --where hostname=host-*{digit} --yes", "lease release --where hostname=host-*{digit} --force --yes",
 ]
 # The method, the path, the body or the name of its file, and the function or command that prepares it.
 REQUESTS = [
@@ -80,15 +79,17 @@ REQUESTS = [
                                ("lease4-get-page", {"from": "start", "limit": 1000}), ("statistic-get-all", {}),
                                ("reservation-get-by-hostname", {"hostname": "fixed-7-7"}))
 ] + [("POST", "/kea/6", {"command": "lease6-get-all"}), ("PUT", f"/v1/labels/hw-address/{MAC}", {"label": "the printer"}),
-     ("POST", "/v1/leases:make-static", {"addresses": [f"{net(2)}.{i}" for i in range(50, 100)]}),
+     ("POST", "/v1/leases:make-static", {"addresses": [f"{net(2)}.{i}" for i in range(50, 66)]}),
      ("POST", "/v1/settings:renumber", "network.yaml"), ("POST", "/v1/settings:check", "network.yaml"),
      ("POST", f"/v1/machines/{net(10)}.{{serial}}:label", {"label": "the printer"}),
      ("POST", f"/v1/machines/{ADDRESS}:block", None, f"?block remove --hw-address {MAC}"),
      ("POST", f"/v1/machines/{ADDRESS}:unblock", None, f"?block add --hw-address {MAC}"),
      ("POST", "/v1/machines:unblock?blocked=yes", None, Site.add_blocks),
-     ("POST", "/v1/machines:unreserve?hostname=fixed-*-1*", None, RESERVE_ALL),
+     ("POST", "/v1/machines:unreserve?hostname=fixed-*9", None, RESERVE_ALL),
      ("POST", "/v1/machines:revoke?hostname=host-*{digit}"),
      ("POST", "/v1/machines:release?hostname=host-*{digit}", {"force": True})]
+# These come last, because they end leases that other jobs need.
+ENDING = ["lease revoke --where hostname=host-*{digit} --yes", "lease release --where hostname=host-*{digit} --force --yes"]
 
 # What is not timed: it does not read the campus, or one node cannot do it.
 WITHOUT_JOB = re.compile(r"""
@@ -161,7 +162,7 @@ def of(site):
             for method, path, _ in routes if method == "GET" for query in QUERIES.get(path, [""])]
     jobs += [*map(import_job, WRITERS), *map(command_job, COMMANDS)]
     jobs += [command_job("block remove --where origin=command --yes", Site.add_blocks)]
-    jobs += [request_job(*request) for request in REQUESTS]
+    jobs += [request_job(*request) for request in REQUESTS] + [*map(command_job, ENDING)]
     asked, sent = {(method, route) for method, path, *_ in REQUESTS for _, route, _ in routes
                    if re.fullmatch(re.sub(r"{\w+}", "[^/]+", route), path.partition("?")[0])}, sent_routes()
     forgotten = [f"{method} {path}" for method, path, name in routes
