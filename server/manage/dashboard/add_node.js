@@ -42,7 +42,7 @@ async function follow(name, progress, offer) {
     return;
   }
   /** @type {?{ join_tokens: JoinToken[] }} */
-  const answer = await ask("/v1/join-tokens").catch(() => null);
+  const answer = await ask("/v1/join-tokens").catch(/** @returns {null} */ () => null);
   const token = answer?.join_tokens.find((one) => one.name === name);
   const words = answer && progressOf(token);
   if (words && words !== progress.dataset.words) {

@@ -20,7 +20,7 @@ function cellOf(value) {
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-/** @type {(name: string, lines: string[]) => {told: string}} */
+/** @type {(name: string, lines: string[], type?: string) => {told: string}} */
 export function download(name, lines, type = "text/csv") {
   const href = URL.createObjectURL(new Blob(lines, { type }));
   h("a", { href, download: name }).click();

@@ -43,7 +43,7 @@ const ZONES_NAMED = 3;
 const TYPING_MS = 150;
 
 let resolver = "dnsmasq";
-/** @type {?() => void} */
+/** @type {?(() => void)} */
 let cancelSearch = null;
 /** @type {?List} */
 let shown = null;

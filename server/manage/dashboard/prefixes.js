@@ -117,7 +117,7 @@ export async function offerToFollow(path, adopt) {
   const network = String(valueAt(parse(draft.text).value, [...path, "name"]));
   /** @type {{routers: Offer[], error: ?string}} */
   const { routers, error } = await ask(`/v1/networks/${encodeURIComponent(network)}/routers`)
-    .catch((failure) => ({ routers: [], error: failure.message }));
+    .catch((failure) => ({ routers: /** @type {Offer[]} */ ([]), error: failure.message }));
   const heard = routers.map((r) => `The router ${r.router} advertises ${r.prefix}.`
     + (r.managed ? "" : " Set its flag M (managed), or clients ask for no address."));
   const silence = error

@@ -155,7 +155,7 @@ async function test({ kind, name, anyway, isCritical, ...values }, stored) {
 
 /**
  * Returns the receiver's name.
- * @param {Awaited<ReturnType<test>>} tested
+ * @param {Awaited<ReturnType<typeof test>>} tested
  */
 async function save({ name, path, body }) {
   await ask(path, { method: "PUT", body });
@@ -174,7 +174,7 @@ export function editReceiver(stored) {
     verb: VERB,
     /** @param {Record<string, any>} values */
     check: (values) => test(values, stored),
-    /** @type {(values: object, tested: Parameters<save>[0]) => Promise<object>} */
+    /** @type {(values: object, tested: Parameters<typeof save>[0]) => Promise<object>} */
     act: async (_, tested) => ({ told: `Alerts now go to ${await save(tested)}.` }),
   });
 }

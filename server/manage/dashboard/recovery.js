@@ -138,7 +138,7 @@ export function recoveryNote() {
 export async function endRecovery() {
   const asked = may("admin") && pending();
   /** @type {?Plan} */
-  const plan = asked && await ask("/v1/recovery").catch(() => null);
+  const plan = asked && await ask("/v1/recovery").catch(/** @returns {null} */ () => null);
   if (!plan || plan.under_way || pending()?.until !== asked.until) {
     return null;
   }

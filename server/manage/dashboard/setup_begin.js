@@ -137,7 +137,7 @@ function firstNode() {
       return { result, elsewhere: signInAt(address.value) };
     }
     if (body.password) { // if this fails, the next page asks for it
-      await ask("/v1/session", { method: "POST", body }).catch(() => null);
+      await ask("/v1/session", { method: "POST", body }).catch(/** @returns {null} */ () => null);
     }
     return { result };
   };

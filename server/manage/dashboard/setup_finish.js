@@ -102,7 +102,8 @@ async function watchOthers(place, override) {
   await plan.checked;
   while (place.isConnected) {
     const { settings } = plan;
-    const found = !document.hidden && await step("probe", { settings }).catch(() => null);
+    const found = !document.hidden
+      && await step("probe", { settings }).catch(/** @returns {null} */ () => null);
     if (found && !place.closest("form")?.querySelector(":disabled")) { // else the nodes answer
       if (!override.hidden && found.servers.length === 0) {
         place.closest("form")?.querySelector("[role=alert]").replaceChildren(); // "still answers"

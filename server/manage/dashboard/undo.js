@@ -14,7 +14,7 @@ const PATIENCE_MS = 120000; // for the largest import on a router
 /**
  * Returns a function that takes back these changes, or null if they have changed nothing.
  * @param {Done[]} answers the oldest first
- * @returns {?() => Promise<Done>}
+ * @returns {?(() => Promise<Done>)}
  */
 function undoOf(answers) {
   const undo = answers.flatMap((done) => done.undo ?? []);
