@@ -1,5 +1,6 @@
 # Builds with the headers and libraries in CMAKE_SYSROOT, and none of this machine. The scripts of
-# deploy/container make that directory, and pass the TRIPLE of the compiler.
+# deploy/container make that directory, and pass the TRIPLE of the compiler. That is Debian's
+# own GCC, because routers need a program for ARMv5, and anybody must be able to link a release again.
 list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES TRIPLE CMAKE_SYSROOT)
 set(CMAKE_SYSTEM_NAME Linux)
 string(REGEX REPLACE "-.*" "" CMAKE_SYSTEM_PROCESSOR ${TRIPLE})

@@ -13,9 +13,12 @@ permissions:
 
 env:
   # The system tests make namespaces and loop devices, and need their temporary files on a real file system.
+  # The image of GCC is a Debian; CMake and Node.js come from the runner.
   IN_DEBIAN: >-
     docker run --rm --init --privileged -v /dev:/dev -v /tmp -v /var/tmp
-    -v ${{ github.workspace }}:/leasehold -w /leasehold debian:12
+    -v /opt/tools:/opt/tools:ro -e PATH=/usr/local/bin:/usr/sbin:/usr/bin:/opt/tools/bin
+    -v ${{ github.workspace }}:/leasehold -w /leasehold gcc:16
+  GET_TOOLS: conda create -y -p /opt/tools --override-channels -c conda-forge cmake=4.4 nodejs=26
 
 jobs:
   test:
@@ -25,6 +28,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - run: $GET_TOOLS
       - run: $IN_DEBIAN .ci/run
 
   release:
@@ -46,6 +50,7 @@ jobs:
           : "${REGISTRY:?set this variable of the repository to the host name of the container registry of GitHub}"
           grep -F "project(leasehold VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt ||
             { echo "The tag is not the version in CMakeLists.txt."; exit 1; }
+      - run: $GET_TOOLS
       - name: Build the files in build/dist, and test them
         run: $IN_DEBIAN tests/run --release
       - name: Check that they are unchanged and complete

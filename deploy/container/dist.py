@@ -24,7 +24,7 @@ from sysroot import BUILD, Target
 
 DIST = TOP / "build/dist"
 NAME = f"leasehold-{VERSION}"
-TOOLS = ("cmake", "dpkg-dev", "lowdown", "protobuf-c-compiler", "python3", "skopeo")  # beside the compilers
+TOOLS = ("dpkg-dev", "lowdown", "protobuf-c-compiler", "python3", "skopeo")  # beside the compilers and CMake
 FILES = f"""\
 | file | contents |
 |---|---|
@@ -119,6 +119,7 @@ def collect(targets: list[Target], scratch: pathlib.Path, folder: pathlib.Path) 
     sources = copyleft.collect_sources(contained, scratch / "sources")
     program.pack(scratch / "sources", folder / f"{NAME}-sources.tar")
     tools = run("dpkg-query", "--show", "--showformat=  ${Package} ${Version}\n", *TOOLS)
+    tools += f"  {run('cmake', '--version').splitlines()[0]}\n"
     (folder / "LIBRARIES.txt").write_text(
         f"{contained}{shared}{NAME}-sources.tar:\n{sources}\nother tools of the build:\n{tools}")
     (folder / "NOTES.txt").write_text(notes())

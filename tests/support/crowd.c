@@ -25,7 +25,10 @@ enum {
 static const uint32_t subnets[] = { LAN_A, LAN_B, GUEST };
 
 static const uint8_t macs[CROWD_MACS][7] = {
-    "\1\2\0\0\0\0\1", "\1\2\0\0\0\0\2", "\1\2\0\0\0\0\3", "\1\2\0\0\0\0\7"
+    { 1, 2, [6] = 1 },
+    { 1, 2, [6] = 2 },
+    { 1, 2, [6] = 3 },
+    { 1, 2, [6] = 7 }
 }; /* each begins with its hardware type */
 
 static struct bytes key_of(unsigned i)
