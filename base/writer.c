@@ -21,11 +21,7 @@ static uint8_t *reserve(struct writer *w, size_t n)
 
 void writer_u8(struct writer *w, uint8_t value)
 {
-    uint8_t *to = reserve(w, 1);
-
-    if (to != NULL) {
-        *to = value;
-    }
+    writer_bytes(w, bytes_of(&value, sizeof value));
 }
 
 void writer_u16(struct writer *w, uint16_t value)

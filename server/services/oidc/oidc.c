@@ -83,7 +83,7 @@ struct oidc *oidc_free(struct oidc *o)
 {
     if (o != NULL) {
         (void)pthread_mutex_destroy(&o->lock);
-        explicit_bzero(&o->key, sizeof o->key);
+        explicit_bzero(o->key.at, sizeof o->key.at);
         free(o);
     }
     return NULL;
