@@ -15,7 +15,7 @@ uint32_t utf8_code(const uint8_t *at, size_t length);
 /* Returns true for controls, bidirectional marks, line separators and invisible characters. */
 bool utf8_is_hidden(uint32_t code);
 
-bool utf8_is_valid(struct bytes text);
+bool utf8_is_valid(struct bytes b);
 
 /* Returns the column of byte @offset within its line, in characters and from 1, as editors
  * count. */

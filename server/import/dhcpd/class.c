@@ -469,6 +469,15 @@ static bool is_expressible(const struct dhcpd_scope *scope)
     return scope->kind != DHCPD_POOL && (scope->kind != DHCPD_HOST || scope->match != NULL);
 }
 
+/* Returns how many words come before the test of the branch @s, or 0 if it has none. */
+static unsigned words_before_test(struct dhcpd_statement *s)
+{
+    if (!dhcpd_is(s, 0, "else")) {
+        return 1;
+    }
+    return dhcpd_is(s, 1, "if") ? 2 : 0;
+}
+
 struct dhcpd_statement *dhcpd_take_if(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *scope)
 {
@@ -480,14 +489,14 @@ struct dhcpd_statement *dhcpd_take_if(
 
     for (;; s = s->next) {
         const char *why = otherwise;
-        bool has_test = !dhcpd_is(s, 0, "else") || dhcpd_is(s, 1, "if");
+        const unsigned test_at = words_before_test(s);
         struct plan_node *test = NULL;
         struct plan_node *condition = NULL;
 
-        if (is_known && has_test) {
-            test = read_condition(in, dhcpd_rest(s, dhcpd_is(s, 0, "else") ? 2 : 1), &why);
+        if (is_known && test_at > 0) {
+            test = read_condition(in, dhcpd_rest(s, test_at), &why);
         }
-        is_known = is_known && (test != NULL || !has_test) && n < BRANCHES_MAX;
+        is_known = is_known && (test != NULL || test_at == 0) && n < BRANCHES_MAX;
         condition = is_known ? branch_condition(in, scope, earlier, n, test) : NULL;
         if (condition != NULL) {
             take_branch(in, s, scope, condition);

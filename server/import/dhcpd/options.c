@@ -111,6 +111,18 @@ static bool is_definition(struct dhcpd_statement *s)
     return dhcpd_is(s, 0, "option") && dhcpd_is(s, 2, "code") && dhcpd_is(s, 4, "=");
 }
 
+static void add_encapsulation(
+    struct dhcpd_import *in, const char *space, struct option_spec spec, uint32_t vendor)
+{
+    struct dhcpd_encapsulation *c = arena_array(&in->plan->arena, 1, sizeof *c);
+
+    spec.flags = OPTION_SET;
+    if (c != NULL) {
+        *c = (struct dhcpd_encapsulation){ in->encapsulations, space, spec, vendor };
+        in->encapsulations = c;
+    }
+}
+
 static void define(struct dhcpd_import *in, struct dhcpd_statement *s)
 {
     bool is_array = dhcpd_is(s, 5, "array") && dhcpd_is(s, 6, "of");
@@ -141,15 +153,7 @@ static void define(struct dhcpd_import *in, struct dhcpd_statement *s)
         plan_define(in->plan, s->line, &spec);
     }
     if (code > 0 && dhcpd_is(s, 5, "encapsulate")) {
-        struct dhcpd_encapsulation *c = arena_array(&in->plan->arena, 1, sizeof *c);
-
-        spec.flags = OPTION_SET;
-        if (c != NULL) {
-            *c = (struct dhcpd_encapsulation){
-                in->encapsulations, dhcpd_word(s, 6), spec, is_vendor ? (uint32_t)code : 0
-            };
-            in->encapsulations = c;
-        }
+        add_encapsulation(in, dhcpd_word(s, 6), spec, is_vendor ? (uint32_t)code : 0);
     }
 }
 

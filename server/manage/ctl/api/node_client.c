@@ -366,6 +366,12 @@ static int fail_unanswered(const struct transfer *t, CURLcode r)
                      curl_easy_strerror(r));
 }
 
+static bool is_success(const struct node_response *answer)
+{
+    return answer->status >= 200 && answer->status <= 299 &&
+           (answer->body != NULL || answer->bytes != NULL);
+}
+
 int node_call(
     const struct node_request *request, const char *file, struct node_response *ret_answer)
 {
@@ -403,9 +409,7 @@ int node_call(
     answer.is_missing = request->may_be_missing && answer.status == 404;
     answer.is_busy = request->may_be_busy && answer.status == 503;
     answer.is_invalid = request->may_be_invalid && answer.status == 400;
-    if (!answer.is_missing && !answer.is_busy && !answer.is_invalid &&
-        (answer.status < 200 || answer.status > 299 ||
-         (answer.body == NULL && answer.bytes == NULL))) {
+    if (!answer.is_missing && !answer.is_busy && !answer.is_invalid && !is_success(&answer)) {
         int exit = request->is_quiet ? CTL_REFUSED : refuse(&answer, file);
 
         node_response_deinit(&answer);

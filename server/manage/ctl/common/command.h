@@ -196,8 +196,8 @@ struct ctl_command {
     } many;
 };
 
-/* Returns true if command @c accepts @option. */
-bool ctl_has_option(const struct ctl_command *c, unsigned option);
+/* Returns true if command @c accepts option @i. */
+bool ctl_has_option(const struct ctl_command *c, unsigned i);
 
 /* Returns the URL or socket path of the node to contact: the first of --node, --socket,
  * $LEASEHOLD_NODE and $LEASEHOLD_SOCKET that is set, else the default socket. */
