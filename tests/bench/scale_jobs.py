@@ -80,7 +80,7 @@ REQUESTS = [
                                ("reservation-get-by-hostname", {"hostname": "fixed-7-7"}))
 ] + [("POST", "/kea/6", {"command": "lease6-get-all"}), ("PUT", f"/v1/labels/hw-address/{MAC}", {"label": "the printer"}),
      ("POST", "/v1/leases:make-static", {"addresses": [f"{net(2)}.{i}" for i in range(50, 66)]},
-      "?reservation remove --where origin=command --where network=vlan-2 --where hostname=host-* --yes"),
+      "?reservation remove --where origin=command --where network=vlan-2 --yes"),
      ("POST", "/v1/settings:renumber", "network.yaml"), ("POST", "/v1/settings:check", "network.yaml"),
      ("POST", f"/v1/machines/{net(10)}.{{serial}}:label", {"label": "the printer"}),
      ("POST", f"/v1/machines/{ADDRESS}:block", None, f"?block remove --hw-address {MAC}"),
