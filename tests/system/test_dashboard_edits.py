@@ -6,6 +6,7 @@ import pathlib
 import pytest
 from browser import Browser, Keys
 from conftest import ask_for_text, no_crash, offline_ca_lab
+from dns_servers import add_host
 from https import offer
 from lab import wait_for
 from rawclient import RawClient
@@ -49,7 +50,8 @@ def lab():
 
 @pytest.fixture(scope="module")
 def browser(lab):
-    with Browser(lab.node.namespace, lab.folder) as made:
+    """On a host of its own: Chromium drops its requests whenever its host takes or drops the virtual IP."""
+    with Browser(add_host(lab, "laptop", "192.168.77.77"), lab.folder) as made:
         yield made
 
 
