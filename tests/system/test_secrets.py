@@ -74,14 +74,13 @@ def test_a_node_that_was_away_uses_them_alone_after_a_restart_and_a_recovery():
 
 
 def test_a_receiver_comes_and_goes_while_another_hangs(node):
-    def block(number):
-        node.ctl("block", "add", "--hw-address", f"02:00:00:00:{number // 256:02x}:{number % 256:02x}")
-
-    numbers = iter(range(1, 65536))
+    """Each gets the event that follows at once, and no earlier one."""
     node.web.answers["/slow"] = None
-    for name in ("slow", "quick"):
+    for name, mac in (("slow", "02:00:00:00:00:01"), ("quick", "02:00:00:00:00:02")):
         node.ctl("notify", "add", name, f"webhook={WEB}/{name}", "also=blocked")
-        assert wait_for(lambda: block(next(numbers)) or any(r.path == f"/{name}" for r in node.web.requests), interval=0.5)
+        node.ctl("block", "add", "--hw-address", mac)
+        bodies = wait_for(lambda: [r.body for r in node.web.requests if r.path == f"/{name}"])
+        assert bodies and len(json.loads(bodies[0])["items"]) == 1 and mac.encode() in bodies[0], bodies
         node.ctl("notify", "remove", name)
     assert call(node, "GET", "/v1/status")["receivers"] == []
 

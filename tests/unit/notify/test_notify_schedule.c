@@ -45,17 +45,23 @@ static void start(uint32_t id)
     memset(&w.nodes[id], 0, sizeof w.nodes[id]);
     w.nodes[id].cluster_id = FIRST_CLUSTER;
     w.nodes[id].schedule.receiver = RECEIVER;
+    w.nodes[id].schedule.since_event = w.last_event;
     w.nodes[id].schedule.takes_events = true;
     w.nodes[id].schedule.now_ms = w.now * 1000;
+}
+
+static void start_all(void)
+{
+    for (uint32_t id = 1; id <= NODES; id++) {
+        start(id);
+    }
 }
 
 static void reset(void)
 {
     memset(&w, 0, sizeof w);
     w.now = 1000;
-    for (uint32_t id = 1; id <= NODES; id++) {
-        start(id);
-    }
+    start_all();
 }
 
 static void attempt(uint32_t id, unsigned n, enum schedule_news news)
@@ -80,7 +86,6 @@ static void step(uint32_t id)
         .alerts = n->alerts,
         .is_current = !n->is_without_quorum,
         .cluster_id = n->cluster_id,
-        .last_event = w.last_event,
         .peers = { id, board_peers(&n->board, w.now * 1000, peers), peers },
     };
 
@@ -462,6 +467,7 @@ TEST(ten_thousand_events_in_a_minute_give_a_handful_of_messages)
 {
     reset();
     w.last_event = 500; /* from before the start */
+    start_all();
     pass(5);
     for (int i = 0; i < 50; i++) {
         w.last_event += 200;
@@ -470,6 +476,28 @@ TEST(ten_thousand_events_in_a_minute_give_a_handful_of_messages)
     pass(HOUR);
     assert_in_range(w.n_sent, 1, 4);
     assert_int_equal(count_events(), 10000);
+}
+
+TEST(events_are_sent_that_come_before_the_first_update_with_quorum)
+{
+    reset();
+    w.last_event = 500;
+    start_all();
+    w.nodes[1].is_down = w.nodes[3].is_down = w.nodes[2].is_without_quorum = true;
+    pass(HOUR);
+    w.last_event += 2; /* they have waited for quorum */
+    w.nodes[3].is_down = w.nodes[2].is_without_quorum = false;
+    pass(MINUTE);
+    expect(1, 2, NEWS_NONE);
+    assert_int_equal(count_events(), 2);
+}
+
+TEST(an_event_right_after_a_receiver_was_added_is_sent_once)
+{
+    reset();
+    w.last_event++;
+    pass(MINUTE);
+    expect(1, 1, NEWS_NONE);
 }
 
 TEST(a_steady_flow_of_events_gives_ever_fewer_messages)
@@ -552,10 +580,12 @@ TEST(events_are_sent_although_a_replaced_cluster_used_their_numbers)
 {
     reset();
     w.last_event = 100;
+    start_all();
     w.nodes[1].is_down = true;
     pass(5);
     start(2);
     w.nodes[2].cluster_id = NO_CLUSTER;
+    w.nodes[2].schedule.since_event = 0;
     w.nodes[2].is_without_quorum = true;
     pass(5);
 
@@ -756,6 +786,8 @@ int main(void)
         cmocka_unit_test(an_hour_of_flapping_gives_a_handful_of_messages),
         cmocka_unit_test(only_critical_alerts_pass_the_hourly_limit),
         cmocka_unit_test(ten_thousand_events_in_a_minute_give_a_handful_of_messages),
+        cmocka_unit_test(events_are_sent_that_come_before_the_first_update_with_quorum),
+        cmocka_unit_test(an_event_right_after_a_receiver_was_added_is_sent_once),
         cmocka_unit_test(a_steady_flow_of_events_gives_ever_fewer_messages),
         cmocka_unit_test(an_inhibited_alert_is_left_to_a_node_where_it_is_not),
         cmocka_unit_test(an_alert_has_its_whole_delay_after_it_was_inhibited),

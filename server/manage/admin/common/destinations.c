@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "server/config/node_file.h"
 #include "server/manage/admin/common/secret_call.h"
+#include "storage/store.h"
 
 static const char heartbeat[] = "heartbeat";
 
@@ -152,6 +153,11 @@ static void on_secrets(void *data, const struct store *s)
     add_local(&list, d->local);
     while ((row = store_next_secret(s, SECRET_KIND_RECEIVER, &cursor)) != NULL) {
         add_shared(&list, row, &d->arena);
+    }
+    for (struct destination *to = list.at; to < list.at + list.n; to++) {
+        const unsigned former = destination_list_find(&d->list, to->id);
+
+        to->since_event = former < d->list.n ? d->list.at[former].since_event : store_last_event(s);
     }
     if (d->board != NULL) {
         reorder_health(d->board, &d->list, &list);

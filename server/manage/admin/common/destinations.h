@@ -14,6 +14,7 @@
 struct destination {
     uint32_t id; /* the same on all nodes that have it; a change makes another one */
     bool is_heartbeat;
+    uint64_t since_event; /* the last event that this process had when it learnt of the receiver */
     struct node_receiver receiver; /* of a heartbeat: only the label, the URL and the CA */
 };
 

@@ -124,6 +124,7 @@ static void open_channel(struct notifier *n, const struct destination *to)
     }
     s->receiver = to->id;
     s->takes_events = to->receiver.also.n > 0;
+    s->since_event = to->since_event;
     s->is_for_people =
         to->receiver.kind != RECEIVER_PROGRAM && to->receiver.kind != RECEIVER_WEBHOOK;
     s->now_ms = monotonic_ms();
@@ -363,7 +364,6 @@ static void serve_receivers(struct notifier *n, const struct call *call)
         .alerts = alerts,
         .is_current = status->majority && status->caught_up && !status->starting,
         .cluster_id = c->cluster_id,
-        .last_event = (uint64_t)status->last_event,
         .peers = { n->config.node->node, c->n_peers, c->peers },
     };
 

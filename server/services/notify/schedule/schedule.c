@@ -350,15 +350,15 @@ static void update_events(struct schedule *s, const struct schedule_input *in)
         e->cursor = peers.counter;
         e->repeats = (struct pace_repeats){ .n = 0 };
     } else if (!e->has_cursor) {
-        e->cursor = in->last_event;
+        e->cursor = s->since_event;
     }
-    e->has_cursor = e->has_cursor || peers.is_known || in->is_current;
     e->is_ready = in->is_current;
     e->peers = peers;
-    if (!e->is_ready || peers.is_preceded) {
+    if (!e->has_cursor || !e->is_ready || peers.is_preceded) {
         e->first_ms = s->now_ms;
         e->is_pending = false;
     }
+    e->has_cursor = e->has_cursor || peers.is_known || in->is_current;
 }
 
 void schedule_update(struct schedule *s, const struct schedule_input *in)

@@ -101,9 +101,10 @@ struct schedule_events {
     struct marks_summary peers;
 };
 
-/* Set `receiver`, `takes_events` and `is_for_people`, and zero the rest. */
+/* Set `receiver`, `since_event`, `takes_events` and `is_for_people`, and zero the rest. */
 struct schedule {
     uint32_t receiver; /* a hash that is the same on all nodes that have this receiver */
+    uint64_t since_event; /* the events after it are sent, unless a peer knows how far they were */
     bool takes_events, is_for_people;
     bool has_changed; /* what the receiver knows has changed; for the caller to reset */
     int64_t now_ms, wall_ms;
@@ -125,7 +126,6 @@ struct schedule_input {
      * and it sends no events. */
     bool is_current;
     uint64_t cluster_id; /* 0: the node has not joined one yet */
-    uint64_t last_event;
     struct marks_peers peers;
 };
 
