@@ -289,11 +289,11 @@ static struct ip6 end_of_useless(
 static bool take_next(
     struct search *s, const struct pool_view *p, struct ip6_range range, enum tree_rows which)
 {
+    const unsigned claimed_max = s->n_claimed + CHOICE6_CLAIMED_MAX;
     struct prefix6 slot = { range.first, p->length };
 
-    for (unsigned i = 0;
-         i < CHOICE6_PASSED_MAX && !is_limited(s) && s->n_claimed < CHOICE6_CLAIMED_MAX &&
-         lease6_table_next_free(s->g->leases, &slot, range.last, which);
+    for (unsigned i = 0; i < CHOICE6_PASSED_MAX && !is_limited(s) && s->n_claimed < claimed_max &&
+                         lease6_table_next_free(s->g->leases, &slot, range.last, which);
          i++) {
         if (take(s, slot, CHOICE6_NEW)) {
             return true;

@@ -38,7 +38,7 @@ enum {
     CHOICE6_PASSED_MAX = 65536,
     CHOICE6_SAMPLES = 1024,     /* most rows of a pool that are compared after a restore */
     CHOICE6_AVOIDED_MAX = 1024, /* most registered addresses skipped in one choice */
-    CHOICE6_CLAIMED_MAX = 4096, /* most rows skipped for one claim of an old node */
+    CHOICE6_CLAIMED_MAX = 4096, /* most rows of a range skipped for claims of an old node */
 };
 
 struct choice6_request {

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "storage/lease6/choose.h"
 #include "storage/state/lineage.h"
 #include "storage/state/recluster.h"
 #include "storage/store_unclaimed.h"
@@ -7,12 +8,12 @@
 
 /* After one of a pair goes on alone, what its partner may still give out goes last. */
 
-#define POOLS                                                                                  \
+#define POOLS(delegated)                                                                       \
     "lease-time: 30m\nwithout-quorum: serve\npair-serves-alone: yes\nnetworks:\n"              \
     "- name: lan\n  subnets: [{subnet: 192.168.1.0/24, conflict-detection: no,\n"              \
     "    pools: [{range: 192.168.1.100-192.168.1.131}]}]\n"                                    \
     "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::1-fd00:1::20'}]}],\n" \
-    "    delegation: [{prefix: 'fd00:2::/59', length: 64}]}\n"
+    "    delegation: [{prefix: '" delegated "', length: 64}]}\n"
 
 enum { POOL_SIZE = 32, N_KNOWN = 8, FIRST_VISITOR = 10, FIRST_GUEST = 50 };
 
@@ -159,25 +160,8 @@ static unsigned count_unclaimed(uint32_t keeper)
     return (unsigned)w.n;
 }
 
-/* Unless @keeps_run, this survivor's own spare addresses count as its partner's. */
-static void go_on_alone(enum kind of, bool keeps_run)
+static void recover(bool keeps_run)
 {
-    kind = of;
-    memset(claims, 0, sizeof claims);
-    a_spare = IP_NONE;
-    begin_lasting_runs(POOLS);
-    use_the_pool();
-    for (unsigned client = 1; client <= N_KNOWN; client++) {
-        *claim_of(take(client, IP_NONE)) = OF_CLIENT;
-    }
-    tend_all();
-    for (uint32_t lender = keeps_run ? 2 : 1; lender <= 2 && kind != PREFIXES; lender++) {
-        for (struct spare_walk w = { .network = lan(), .node = lender, .is_ipv6 = kind == IPV6 };
-             store_next_spare(node.store, &w);) {
-            *claim_of(w.at.network) = SPARE;
-            a_spare = w.at.network;
-        }
-    }
     n_safe = count_unclaimed(keeps_run ? 1 : 0);
 
     const struct recluster_survivor survivor = {
@@ -195,6 +179,28 @@ static void go_on_alone(enum kind of, bool keeps_run)
     node.view.claims_since = lineage_last(store_lineage(node.store))->since;
     assert_int_equal(one_node_restart(&node), 0);
     let_hours_pass();
+}
+
+/* Unless @keeps_run, this survivor's own spare addresses count as its partner's. */
+static void go_on_alone(enum kind of, bool keeps_run)
+{
+    kind = of;
+    memset(claims, 0, sizeof claims);
+    a_spare = IP_NONE;
+    begin_lasting_runs(POOLS("fd00:2::/59"));
+    use_the_pool();
+    for (unsigned client = 1; client <= N_KNOWN; client++) {
+        *claim_of(take(client, IP_NONE)) = OF_CLIENT;
+    }
+    tend_all();
+    for (uint32_t lender = keeps_run ? 2 : 1; lender <= 2 && kind != PREFIXES; lender++) {
+        for (struct spare_walk w = { .network = lan(), .node = lender, .is_ipv6 = kind == IPV6 };
+             store_next_spare(node.store, &w);) {
+            *claim_of(w.at.network) = SPARE;
+            a_spare = w.at.network;
+        }
+    }
+    recover(keeps_run);
 }
 
 /* Returns a visitor whose last address has become a spare one of the partner. */
@@ -230,6 +236,43 @@ TEST(the_counted_addresses_go_first_then_those_of_its_clients_and_its_spare_addr
         fill_the_pool();
         assert_int_equal(exchange_case_teardown(NULL), 0);
     }
+}
+
+static void import_prefix(unsigned slot, bool is_running)
+{
+    const uint8_t duid[] = { 0, 2, 0, 0, 0, 9, (uint8_t)(slot >> 8), (uint8_t)slot };
+    const struct command c = {
+        .kind = COMMAND_IMPORT_LEASE6,
+        .import_lease6 = {
+            .prefix = prefix6_slot(prefix6_from("fd00:2::/51"), 64, slot),
+            .client.duid = bytes_of(duid, sizeof duid),
+            .expires_at = instant_add_ms(node.cluster_time, is_running ? HOUR_MS : -HOUR_MS),
+        },
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+}
+
+TEST(a_large_pool_counts_only_the_prefixes_that_are_found_among_the_claimed_ones)
+{
+    enum { SLOTS = 2 * CHOICE6_CLAIMED_MAX, ENDED = 20, UNUSED = 10 };
+
+    enum { RUNNING = SLOTS - ENDED - UNUSED };
+
+    kind = PREFIXES;
+    begin_lasting_runs(POOLS("fd00:2::/51"));
+    for (unsigned slot = 0; slot < RUNNING + ENDED; slot++) {
+        import_prefix(slot, slot < RUNNING);
+    }
+    recover(false);
+    while (lease6_table_count_remembered(store6_leases(node.store)) < RUNNING) {
+        expire();
+    }
+    for (unsigned i = 0; i < n_safe; i++) {
+        assert_in_range(ip6_high(ip_as6(take(FIRST_GUEST + i, IP_NONE))) % SLOTS, RUNNING, SLOTS);
+    }
+    assert_int_equal(n_safe, UNUSED);
+    assert_int_equal(exchange_case_teardown(NULL), 0);
 }
 
 TEST(an_address_stays_claimed_after_its_client_has_taken_it_anew)
@@ -330,6 +373,8 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(
             the_counted_addresses_go_first_then_those_of_its_clients_and_its_spare_addresses_last),
+        cmocka_unit_test(
+            a_large_pool_counts_only_the_prefixes_that_are_found_among_the_claimed_ones),
         cmocka_unit_test(an_address_stays_claimed_after_its_client_has_taken_it_anew),
         cmocka_unit_test(
             a_client_that_reboots_is_refused_a_claimed_address_unless_that_is_kept_for_itself),
