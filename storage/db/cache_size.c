@@ -11,21 +11,38 @@
 enum {
     PAGES_FIRST = (1 << 20) / DB_PAGE_SIZE,
     CACHE_BYTES_MAX = 32 << 20,
+    CHECK_CACHE_BYTES_MAX = 64 << 20, /* holds the indexes of a million rows */
 };
 
-int db_fit_cache(struct db *db)
+static int pages_within(unsigned n_bytes)
 {
-    const int pages_max = (int)memory_limit(CACHE_BYTES_MAX, MEMORY_FOR_PAGE_CACHE) / DB_PAGE_SIZE;
-    int n_missed = 0, highest = 0, pages = 0;
+    return (int)(memory_limit(n_bytes, MEMORY_FOR_PAGE_CACHE) / DB_PAGE_SIZE);
+}
+
+static int set_cache(struct db *db, int pages)
+{
     char pragma[64];
 
-    (void)sqlite3_db_status(db->sqlite, SQLITE_DBSTATUS_CACHE_MISS, &n_missed, &highest, 1);
-    pages = db->cache_pages == 0 ? PAGES_FIRST : db->cache_pages;
-    pages = n_missed >= 0 && n_missed < pages_max - pages ? pages + n_missed : pages_max;
     if (pages == db->cache_pages) {
         return SQLITE_OK;
     }
     db->cache_pages = pages;
     (void)sqlite3_snprintf(sizeof pragma, pragma, "PRAGMA cache_size = %d", pages);
     return sqlite3_exec(db->sqlite, pragma, NULL, NULL, NULL);
+}
+
+void db_widen_cache(struct db *db)
+{
+    (void)set_cache(db, pages_within(CHECK_CACHE_BYTES_MAX));
+}
+
+int db_fit_cache(struct db *db)
+{
+    const int pages_max = pages_within(CACHE_BYTES_MAX);
+    int n_missed = 0, highest = 0, pages = 0;
+
+    (void)sqlite3_db_status(db->sqlite, SQLITE_DBSTATUS_CACHE_MISS, &n_missed, &highest, 1);
+    pages = db->cache_pages == 0 ? PAGES_FIRST : db->cache_pages;
+    pages = n_missed >= 0 && n_missed < pages_max - pages ? pages + n_missed : pages_max;
+    return set_cache(db, pages);
 }
