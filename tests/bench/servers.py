@@ -317,7 +317,8 @@ class Leasehold(Server):
             self.words = (*self.words, "probed")
             for node in self.lab.nodes.values():
                 self.lab.ip(node.namespace, "route", "add", "10.0.0.0/11", "via", RELAY)
-        self.lab.start(self.setting + (self.network.replace(" conflict-detection: arp,", "") if pings else self.network))
+        # The nodes have addresses in the subnet, so the default would probe by ARP.
+        self.lab.start(self.setting + (self.network.replace("detection: arp", "detection: icmp") if pings else self.network))
         if len(self.lab.nodes) > 1:
             self.settle()
 
