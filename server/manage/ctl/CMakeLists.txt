@@ -23,6 +23,8 @@ add_library(ctl STATIC
   output/screen.c
   output/sql_rows.c
   output/table.c
+  output/table_aligned.c
+  output/table_csv.c
   output/terminal.c
   api/act.c
   api/added_reservations.c
