@@ -23,6 +23,7 @@ add_library(lease STATIC
   lease/run.c
   lease/transition.c
   lease6/choose.c
+  lease6/open_slots.c
   lease6/registration.c
   lease6/rules.c
   lease6/lease.c

@@ -13,6 +13,7 @@ static struct hold_pool pool_of6(const struct pool6 *pool)
         .first = ip_of6(pool->range.first),
         .last = ip_of6(pool->range.last),
         .length = IP6_BITS,
+        .pool6 = pool,
         .size6 = size,
         .classes = &pool->classes,
     };

@@ -9,6 +9,7 @@ struct hold_pool {
     struct ip first, last;
     uint8_t length;                  /* of its leases */
     const struct pool_map *map;      /* IPv4 */
+    const struct pool6 *pool6;       /* of IPv6 addresses */
     uint64_t size6;                  /* IPv6: the leases that it has room for */
     const struct class_set *classes; /* that it is restricted to */
     struct prefix6 delegated;        /* of a delegation pool */

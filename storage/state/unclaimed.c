@@ -1,8 +1,10 @@
 #include "storage/lease6/choose.h"
+#include "storage/lease6/open_slots.h"
 #include "storage/state/hold_pool.h"
 #include "storage/store_unclaimed.h"
 
-/* Counts the addresses and prefixes that no other node may give out. */
+/* Counts the addresses and prefixes that no other node may give out. For IPv6 the count is a lower
+ * bound, and stops at HOLD_POOL_PART, because it walks the pool on the event loop. */
 
 static uint64_t less(uint64_t n, uint64_t by)
 {
@@ -17,37 +19,50 @@ static bool is_own_and_unlent(
            !w->is_lent(w->data, hold_row_at(row));
 }
 
-/* Returns how many new clients are sure to get something unclaimed of an IPv6 pool that has it. The
- * search finds any slot without a row, but passes only so many claimed rows, to which each new
- * client adds one. */
-static uint64_t count_findable(
-    const struct store *s, const struct hold_pool_use *use, uint64_t n_claimed_spares)
+static uint64_t count_open6(const struct store *s, const struct hold_pool *p, enum tree_rows which)
 {
-    const uint64_t n_unused = less(use->n_free, lease6_table_count_remembered(s->v6.leases));
-    const uint64_t n_passed = less(CHOICE6_CLAIMED_MAX, use->size - use->n_free + n_claimed_spares);
+    struct open_slots w = {
+        .range = { ip_as6(p->first), ip_as6(p->last) },
+        .length = p->length,
+        .excludes = p->pool6 == NULL ? NULL : p->pool6->excludes,
+        .n_excludes = p->pool6 == NULL ? 0 : p->pool6->n_excludes,
+        .which = which,
+        .n_passable = CHOICE6_CLAIMED_MAX
+    };
+    uint64_t n = 0;
 
-    return n_unused > n_passed ? n_unused : n_passed;
+    while (n < HOLD_POOL_PART && open_slots_next(s->map, s->v6.leases, &w)) {
+        n++;
+    }
+    return n;
 }
 
 static uint64_t count(
     const struct store *s, const struct unclaimed_walk *w, const struct hold_pool *p)
 {
     const struct hold_pool_use use = hold_pool_count(s, p);
-    uint64_t n = use.n_free, n_claimed = 0, cursor = 0;
+    uint64_t n_own = 0, n_claimed = 0, cursor = 0;
     struct hold_row row;
 
     while (hold_pool_next_spare(s, p, 0, &cursor, &row)) {
         const struct lease_period *t = hold_row_period(&row);
 
-        n += is_own_and_unlent(s, w, &row);
+        n_own += is_own_and_unlent(s, w, &row);
         n_claimed += lease_period_is_remembered(t) &&
                      hold_old_claim(t, s->meta.cluster_time, false) != OLD_CLAIM_NONE;
     }
-    n = less(n, n_claimed);
+    if (p->map != NULL) {
+        return less(use.n_free + n_own, n_claimed);
+    }
 
-    const uint64_t n_findable = p->map == NULL ? count_findable(s, &use, n_claimed) : n;
+    /* The search always finds a slot that was never used. It reaches a used one only within
+     * CHOICE6_CLAIMED_MAX claimed rows, which are those held now, and one for each new client. */
+    const uint64_t n_unused = count_open6(s, p, TREE_ALL);
+    const uint64_t n_reached = less(CHOICE6_CLAIMED_MAX, use.size - use.n_free + n_claimed);
+    const uint64_t n_all = less(count_open6(s, p, TREE_HOLDING) + n_own, n_claimed);
+    const uint64_t n = n_all < n_reached ? n_all : n_reached;
 
-    return n < n_findable ? n : n_findable;
+    return n > n_unused ? n : n_unused;
 }
 
 bool store_next_unclaimed(const struct store *s, struct unclaimed_walk *w)

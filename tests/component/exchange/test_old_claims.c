@@ -8,12 +8,15 @@
 
 /* After one of a pair goes on alone, what its partner may still give out goes last. */
 
-#define POOLS(delegated)                                                                       \
+#define POOLS(delegated, more)                                                                 \
     "lease-time: 30m\nwithout-quorum: serve\npair-serves-alone: yes\nnetworks:\n"              \
     "- name: lan\n  subnets: [{subnet: 192.168.1.0/24, conflict-detection: no,\n"              \
     "    pools: [{range: 192.168.1.100-192.168.1.131}]}]\n"                                    \
     "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::1-fd00:1::20'}]}],\n" \
-    "    delegation: [{prefix: '" delegated "', length: 64}]}\n"
+    "    delegation: [{prefix: '" delegated "', length: 64}]" more "}\n"
+#define RESERVED                                                                      \
+    ", reservations: [{duid: '00:02:00:00:00:09:ff:ff', address6: '::1f', prefixes: " \
+    "['fd00:2::/64']}]"
 
 enum { POOL_SIZE = 32, N_KNOWN = 8, FIRST_VISITOR = 10, FIRST_GUEST = 50 };
 
@@ -187,7 +190,7 @@ static void go_on_alone(enum kind of, bool keeps_run)
     kind = of;
     memset(claims, 0, sizeof claims);
     a_spare = IP_NONE;
-    begin_lasting_runs(POOLS("fd00:2::/59"));
+    begin_lasting_runs(POOLS("fd00:2::/59", ""));
     use_the_pool();
     for (unsigned client = 1; client <= N_KNOWN; client++) {
         *claim_of(take(client, IP_NONE)) = OF_CLIENT;
@@ -260,7 +263,7 @@ TEST(a_large_pool_counts_only_the_prefixes_that_are_found_among_the_claimed_ones
     enum { RUNNING = SLOTS - ENDED - UNUSED };
 
     kind = PREFIXES;
-    begin_lasting_runs(POOLS("fd00:2::/51"));
+    begin_lasting_runs(POOLS("fd00:2::/51", ""));
     for (unsigned slot = 0; slot < RUNNING + ENDED; slot++) {
         import_prefix(slot, slot < RUNNING);
     }
@@ -272,6 +275,20 @@ TEST(a_large_pool_counts_only_the_prefixes_that_are_found_among_the_claimed_ones
         assert_in_range(ip6_high(ip_as6(take(FIRST_GUEST + i, IP_NONE))) % SLOTS, RUNNING, SLOTS);
     }
     assert_int_equal(n_safe, UNUSED);
+    assert_int_equal(exchange_case_teardown(NULL), 0);
+}
+
+TEST(a_reserved_address_or_prefix_is_not_counted)
+{
+    begin_lasting_runs(POOLS("fd00:2::/59", ""));
+    for (kind = IPV6; kind < KINDS; kind++) {
+        site6_apply(&node, POOLS("fd00:2::/59", ""));
+
+        const unsigned n = count_unclaimed(0);
+
+        site6_apply(&node, POOLS("fd00:2::/59", RESERVED));
+        assert_int_equal(count_unclaimed(0), n - 1);
+    }
     assert_int_equal(exchange_case_teardown(NULL), 0);
 }
 
@@ -375,6 +392,7 @@ int main(void)
             the_counted_addresses_go_first_then_those_of_its_clients_and_its_spare_addresses_last),
         cmocka_unit_test(
             a_large_pool_counts_only_the_prefixes_that_are_found_among_the_claimed_ones),
+        cmocka_unit_test(a_reserved_address_or_prefix_is_not_counted),
         cmocka_unit_test(an_address_stays_claimed_after_its_client_has_taken_it_anew),
         cmocka_unit_test(
             a_client_that_reboots_is_refused_a_claimed_address_unless_that_is_kept_for_itself),

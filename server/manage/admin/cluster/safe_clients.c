@@ -129,7 +129,7 @@ json_t *safe_clients_describe(const json_t *list)
     strbuf_printf(
         &t,
         "If the other node later starts where it cannot reach this one, it serves from its old "
-        "data. That is safe for this many new clients from now on:");
+        "data. That is safe for at least this many new clients from now on:");
     for (size_t i = 0; i < n && i < POOLS_NAMED; i++) {
         const json_t *pool = json_array_get(list, i);
 

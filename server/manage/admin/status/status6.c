@@ -4,6 +4,7 @@
 #include "server/dhcp/policy/admission.h"
 #include "server/manage/admin/status/capacity.h"
 #include "server/manage/admin/status/holds.h"
+#include "storage/lease6/open_slots.h"
 #include "storage/lease6/rules.h"
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
@@ -26,47 +27,18 @@ static struct slots6 slots_of_delegation(const struct delegation *d)
                             !class_set_is_empty(&d->classes) };
 }
 
-/* Returns true if the unleased @slot is excluded, reserved or blocked, so that an unknown client
- * cannot get it. *@ret_last is the last address to skip. */
-static bool is_kept(
-    const struct network_map *map,
-    const struct slots6 *pool,
-    struct prefix6 slot,
-    struct ip6 *ret_last)
-{
-    *ret_last = prefix6_last(slot);
-    for (unsigned i = 0; i < pool->n_excludes; i++) {
-        if (ip6_range_contains(pool->excludes[i], slot.address)) {
-            *ret_last = pool->excludes[i].last;
-            return true;
-        }
-    }
-    return network6_reservation_of(map, slot) != NULL ||
-           (slot.length == IP6_BITS &&
-            (ip6_has_reserved_id(slot.address) || network6_is_named(map, slot.address) ||
-             network6_is_address_blocked(map, slot.address)));
-}
-
 /* Returns true if an unknown client could get a slot. That is usually the first free one; counting
  * the reservations of a pool would block the loop. */
 static bool has_free_slot(const struct store *s, const struct slots6 *pool)
 {
-    struct prefix6 slot = { pool->range.first, pool->length };
-    struct ip6 last;
+    struct open_slots w = { .range = pool->range,
+                            .length = pool->length,
+                            .excludes = pool->excludes,
+                            .n_excludes = pool->n_excludes,
+                            .which = TREE_HOLDING,
+                            .n_passable = PASSED_MAX };
 
-    for (unsigned i = 0; i < PASSED_MAX; i++) {
-        if (!lease6_table_next_free(store6_leases(s), &slot, pool->range.last, TREE_HOLDING)) {
-            return false;
-        }
-        if (!is_kept(store_map(s), pool, slot, &last)) {
-            return true;
-        }
-        if (ip6_compare(last, pool->range.last) >= 0) {
-            return false;
-        }
-        slot.address = ip6_add(last, 1);
-    }
-    return true;
+    return open_slots_next(store_map(s), store6_leases(s), &w) || w.n_passable == 0;
 }
 
 static long long count_use(const struct store *s, const struct slots6 *pool, enum lease_use use)
