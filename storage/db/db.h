@@ -104,7 +104,7 @@ struct db_pages {
 /* Counts the pages of the database. Returns 0 or ERR_*. */
 int db_measure(struct db *db, struct db_pages *ret_pages);
 
-/* Gives a short-lived connection a cache for reading whole indexes at random, if it can. */
+/* Enlarges the page cache of a short-lived connection for an integrity check. Ignores errors. */
 void db_widen_cache(struct db *db);
 
 /* Takes up to @n_pages free pages out of the database. Returns 0 or ERR_*. */

@@ -120,7 +120,7 @@ static int check_pages(struct store_pin *p, struct store_problems *f)
     char text[FINDINGS_TEXT_MAX];
     int r = 0;
 
-    db_widen_cache(p->state->db); /* it looks each row up in each index */
+    db_widen_cache(p->state->db); /* integrity_check looks each row up in each index */
     while ((r = db_step(p->state->db, s)) == DB_ROW) {
         struct bytes row = db_column_bytes(p->state->db, s, 0);
 

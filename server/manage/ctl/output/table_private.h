@@ -33,7 +33,7 @@ static inline const struct cell *table_cell(const struct table *t, size_t row, u
 /* Widens the columns for the headings and for the present rows. */
 void table_measure(const struct table *t);
 
-/* Prints the present rows aligned, and the heading unless that is printed. */
+/* Prints the present rows aligned, and the heading unless it was printed already. */
 void table_print_part(const struct table *t, FILE *to);
 
 #endif

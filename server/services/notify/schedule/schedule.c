@@ -354,6 +354,7 @@ static void update_events(struct schedule *s, const struct schedule_input *in)
     }
     e->is_ready = in->is_current;
     e->peers = peers;
+    /* The first update begins the wait for the marks of peers that would send the same. */
     if (!e->has_cursor || !e->is_ready || peers.is_preceded) {
         e->first_ms = s->now_ms;
         e->is_pending = false;

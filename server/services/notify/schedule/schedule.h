@@ -103,8 +103,8 @@ struct schedule_events {
 
 /* Set `receiver`, `since_event`, `takes_events` and `is_for_people`, and zero the rest. */
 struct schedule {
-    uint32_t receiver; /* a hash that is the same on all nodes that have this receiver */
-    uint64_t since_event; /* the events after it are sent, unless a peer knows how far they were */
+    uint32_t receiver;    /* a hash that is the same on all nodes that have this receiver */
+    uint64_t since_event; /* where the cursor of the events begins if no peer has one */
     bool takes_events, is_for_people;
     bool has_changed; /* what the receiver knows has changed; for the caller to reset */
     int64_t now_ms, wall_ms;
