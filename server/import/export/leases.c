@@ -18,9 +18,8 @@
 
 void lease_export_deinit(struct lease_export *e)
 {
-    while (e->n_subnets > 0) {
-        free(e->subnets[--e->n_subnets]);
-    }
+    json_decref(e->subnet_ids);
+    json_decref(e->prefix_ids);
 }
 
 struct bytes lease_export_octets(
@@ -63,35 +62,39 @@ static const char kea_header[] =
     "address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state,"
     "user_context\n";
 
-static uint32_t next_free_id(const struct lease_export *e)
+static bool is_taken(json_t *ids, uint32_t id)
 {
-    uint32_t id = e->n_subnets + 1;
+    const char *subnet = NULL;
+    json_t *value = NULL;
 
-    for (unsigned i = 0; i < e->n_subnets;) {
-        bool is_taken = e->ids[i] == id;
+    json_object_foreach(ids, subnet, value)
+    {
+        if (json_integer_value(value) == id) {
+            return true;
+        }
+    }
+    return false;
+}
 
-        id += is_taken;
-        i = is_taken ? 0 : i + 1;
+static uint32_t next_free_id(json_t *ids)
+{
+    uint32_t id = (uint32_t)json_object_size(ids) + 1;
+
+    while (is_taken(ids, id)) {
+        id++;
     }
     return id;
 }
 
 uint32_t lease_export_subnet_id(struct lease_export *e, const char *subnet, uint32_t id)
 {
-    for (unsigned i = e->n_subnets; i > 0; i--) {
-        if (strcmp(e->subnets[i - 1], subnet) == 0) {
-            return e->ids[i - 1];
-        }
-    }
+    const uint32_t known = (uint32_t)member_number(e->subnet_ids, subnet);
 
-    char *copy = e->n_subnets < EXPORT_SUBNETS_MAX ? strdup(subnet) : NULL;
-
-    if (copy == NULL) {
-        return 0;
+    if (known != 0) {
+        return known;
     }
-    e->subnets[e->n_subnets] = copy;
-    e->ids[e->n_subnets] = id != 0 ? id : next_free_id(e);
-    return e->ids[e->n_subnets++];
+    id = id != 0 ? id : next_free_id(e->subnet_ids);
+    return json_object_set_new(e->subnet_ids, subnet, json_integer(id)) == 0 ? id : 0;
 }
 
 unsigned lease_export_kea_state(const json_t *lease)
@@ -128,6 +131,7 @@ void lease_export_begin_kea(struct lease_export *e)
 {
     char text[PREFIX6_TEXT_MAX];
 
+    e->subnet_ids = json_object();
     (void)fputs(kea_header, e->to);
     for (unsigned i = 0; e->settings != NULL && i < e->settings->n_networks; i++) {
         const struct network *n = &e->settings->networks[i];

@@ -14,18 +14,15 @@
     "address,prefix_length,network,subnet,state,hw_address,hw_type,hw_source,client_id,duid," \
     "iaid,hostname,started_at_ms,renewed_at_ms,expires_at_ms"
 
-enum { EXPORT_SUBNETS_MAX = 65536 };
-
 struct lease_export {
     FILE *to;
     bool is_ipv6;
     const struct settings *settings; /* the active ones, for the subnet ids; or NULL */
     struct bytes server_duid;        /* may be empty */
     struct rsc_map map;
-    uint64_t n; /* leases so far; the caller counts */
-    unsigned n_subnets;
-    char *subnets[EXPORT_SUBNETS_MAX];
-    uint32_t ids[EXPORT_SUBNETS_MAX]; /* Kea's subnet_id of each */
+    uint64_t n;         /* leases so far; the caller counts */
+    json_t *subnet_ids; /* Kea's subnet_id by subnet; NULL in other formats */
+    json_t *prefix_ids; /* that of delegated prefixes by network, likewise */
 };
 
 void lease_export_deinit(struct lease_export *e);
@@ -36,7 +33,7 @@ void lease_export_begin_kea6(struct lease_export *e);
 void lease_export_begin_isc6(struct lease_export *e);
 void lease_export_begin_rsc(struct lease_export *e);
 
-/* Write one lease. Return false when out of memory, or if there are too many subnets. */
+/* Write one lease. Return false when out of memory. */
 bool lease_export_kea(struct lease_export *e, const json_t *lease);
 bool lease_export_kea6(struct lease_export *e, const json_t *lease);
 bool lease_export_isc(struct lease_export *e, const json_t *lease);

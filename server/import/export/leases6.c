@@ -29,6 +29,8 @@ void lease_export_begin_kea6(struct lease_export *e)
 {
     char text[PREFIX6_TEXT_MAX];
 
+    e->subnet_ids = json_object();
+    e->prefix_ids = json_object();
     (void)fputs(
         "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
         "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n",
@@ -38,34 +40,31 @@ void lease_export_begin_kea6(struct lease_export *e)
         struct prefix6 subnet;
 
         for (unsigned k = 0; export_subnet6(n, k, &subnet); k++) {
-            (void)lease_export_subnet_id(e, prefix6_format(subnet, text), kea_id_of_subnet6(n, k));
+            const uint32_t id =
+                lease_export_subnet_id(e, prefix6_format(subnet, text), kea_id_of_subnet6(n, k));
+
+            /* Kea's prefix pools belong to subnets, so a prefix gets its network's first one. */
+            if (k == 0) {
+                (void)json_object_setn_new(
+                    e->prefix_ids, (const char *)n->name.at, n->name.n, json_integer(id));
+            }
         }
     }
 }
 
-/* Kea's prefix pools belong to subnets, so a delegated prefix gets its network's first subnet. */
-static const char *subnet_of(const struct lease_export *e, const json_t *lease, char *out)
+static uint32_t subnet_id_of(struct lease_export *e, const json_t *lease)
 {
-    struct bytes name = bytes_of_text(member_text(lease, "network"));
-    struct prefix6 subnet;
+    const long long id =
+        is_prefix(lease) ? member_number(e->prefix_ids, member_text(lease, "network")) : 0;
 
-    for (unsigned i = 0; is_prefix(lease) && e->settings != NULL && i < e->settings->n_networks;
-         i++) {
-        const struct network *n = &e->settings->networks[i];
-
-        if (bytes_equal(n->name, name) && export_subnet6(n, 0, &subnet)) {
-            return prefix6_format(subnet, out);
-        }
-    }
-    return member_text(lease, "subnet");
+    return id != 0 ? (uint32_t)id : lease_export_subnet_id(e, member_text(lease, "subnet"), 0);
 }
 
 bool lease_export_kea6(struct lease_export *e, const json_t *lease)
 {
     const char *source = member_text(lease, "hw_source");
     const char *duid = member_text(lease, "duid");
-    char subnet[PREFIX6_TEXT_MAX];
-    unsigned id = lease_export_subnet_id(e, subnet_of(e, lease, subnet), 0);
+    unsigned id = subnet_id_of(e, lease);
     long long lifetime = 0;
 
     (void)fprintf(e->to, "%s,", member_text(lease, "address"));

@@ -24,7 +24,7 @@ void lease_export_colons(FILE *to, const char *hex);
 /* --- Kea --- */
 
 /* Returns Kea's subnet_id for @subnet. A new subnet gets @id, or if that is 0 the next free one.
- * Returns 0 when out of memory, or if there are too many. */
+ * Returns 0 when out of memory. */
 uint32_t lease_export_subnet_id(struct lease_export *e, const char *subnet, uint32_t id);
 
 unsigned lease_export_kea_state(const json_t *lease);

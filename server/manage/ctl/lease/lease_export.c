@@ -118,7 +118,7 @@ static bool take(void *data, const json_t *lease)
         return false;
     }
     if (!run->format->write(&run->e, lease)) {
-        (void)ctl_fail(0, "out of memory, or more than %d subnets", EXPORT_SUBNETS_MAX);
+        (void)ctl_fail(0, "out of memory");
         return false;
     }
     run->e.n++;
@@ -128,8 +128,12 @@ static bool take(void *data, const json_t *lease)
 /* Prints the subnet ids that were used, which must match those in Kea's configuration. */
 static void print_subnets(const struct lease_export *e)
 {
-    for (unsigned i = 0; i < e->n_subnets; i++) {
-        (void)fprintf(stderr, "subnet_id %u is %s\n", e->ids[i], e->subnets[i]);
+    const char *subnet = NULL;
+    json_t *id = NULL;
+
+    json_object_foreach(e->subnet_ids, subnet, id)
+    {
+        (void)fprintf(stderr, "subnet_id %lld is %s\n", (long long)json_integer_value(id), subnet);
     }
 }
 
@@ -198,7 +202,6 @@ static int run_export(const struct ctl_line *line, struct export_run *run)
 int ctl_lease_export(const struct ctl_line *line)
 {
     const struct format *format = format_of(line);
-    struct export_run *run = NULL;
     int exit = CTL_USAGE;
 
     if (format == NULL) {
@@ -215,16 +218,14 @@ int ctl_lease_export(const struct ctl_line *line)
     if (exit != CTL_DONE) {
         return exit;
     }
-    run = calloc(1, sizeof *run);
-    if (run == NULL) {
-        return ctl_fail(CTL_REFUSED, "out of memory");
-    }
-    run->format = format;
-    run->e.settings = settings;
-    run->e.map = (struct rsc_map){ line->map, line->n_map };
-    run->e.is_ipv6 = is_ipv6(line);
-    run->e.to = export_open(line, EXPORT_FOR_OWNER);
-    exit = run->e.to == NULL ? CTL_REFUSED : export_close(line, run->e.to, run_export(line, run));
-    free(run);
-    return exit;
+
+    struct export_run run = {
+        .format = format,
+        .e = { .to = export_open(line, EXPORT_FOR_OWNER),
+              .is_ipv6 = is_ipv6(line),
+              .settings = settings,
+              .map = { line->map, line->n_map } },
+    };
+
+    return run.e.to == NULL ? CTL_REFUSED : export_close(line, run.e.to, run_export(line, &run));
 }
