@@ -147,7 +147,9 @@ class Owner:
         runs_out = any(spare["lent"] and not spare["left"] for spare in status["spares"])
         if runs_out or not (service == PAIR_ALONE or service == FULL and site.is_in_touch(node)):
             return {"red", "warning", "calm"}  # the hosts show whether it may be calm
-        others = {alert["kind"] for alert in status["alerts"]} & {*WORSE, "clock-differs", *["node-stalled"] * bool(site.cuts)}
+        keeps_back = any(hold["recovered"] for hold in status["former_holds"])  # the addresses that the old nodes may give out
+        others = {alert["kind"] for alert in status["alerts"]} & {
+            *WORSE, "clock-differs", *["node-stalled"] * bool(site.cuts), *["pool-nearly-full"] * keeps_back}
         has_more = lacks_relay or status["verdict"]["refused"] or others
         return {"calm", "warning"} if has_more else {"calm", "ok"} if site.cuts else {"calm"}
 
