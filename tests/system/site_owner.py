@@ -147,9 +147,12 @@ class Owner:
         runs_out = any(spare["lent"] and not spare["left"] for spare in status["spares"])
         if runs_out or not (service == PAIR_ALONE or service == FULL and site.is_in_touch(node)):
             return {"red", "warning", "calm"}  # the hosts show whether it may be calm
-        keeps_back = any(hold["recovered"] for hold in status["former_holds"])  # the addresses that the old nodes may give out
-        others = {alert["kind"] for alert in status["alerts"]} & {
-            *WORSE, "clock-differs", *["node-stalled"] * bool(site.cuts), *["pool-nearly-full"] * keeps_back}
+        may_warn = WORSE | {"clock-differs"}
+        if site.cuts:
+            may_warn.add("node-stalled")
+        if any(hold["recovered"] for hold in status["former_holds"]):
+            may_warn.add("pool-nearly-full")  # a recovery keeps addresses back
+        others = {alert["kind"] for alert in status["alerts"]} & may_warn
         has_more = lacks_relay or status["verdict"]["refused"] or others
         return {"calm", "warning"} if has_more else {"calm", "ok"} if site.cuts else {"calm"}
 
