@@ -60,7 +60,8 @@ static void try_filter(const char *text)
             ensure(strspn(text, "\n\r\x1b") == 0 && filter.where.n <= 1);
         }
         if (filter.has_after) {
-            (void)lease_rank_text(&filter.after, rank);
+            (void)lease_rank_text(
+                bytes_of(filter.after.key, filter.after.n_key), &filter.after.address, rank);
             ensure(lease_filter_set(&again, "after", rank, error));
             ensure(again.after.n_key == filter.after.n_key);
         }

@@ -221,7 +221,7 @@ def test_leases_are_filtered_and_come_in_pages(cluster):
     assert len(one) == 1 and one[0]["address"] in addresses
     few = ask(node, "GET", "/v1/leases?hw-address=02-00-00-00-03-10&columns=hw_type,address")[2]
     assert few["columns"] == ["address", "hw_type"] and few["leases"] == [{"address": one[0]["address"], "hw_type": 1}]
-    for bad in ("limit=0", "limit=10001", "columns=address,", "columns=colour", "state=lost", "address=1.2.3", "after=7",
+    for bad in ("limit=0", "limit=100001", "columns=address,", "columns=colour", "state=lost", "address=1.2.3", "after=7",
                 "foo=1", "state=bound&state=released"):
         assert ask(node, "GET", f"/v1/leases?{bad}")[0] == 400, bad
     listed = leasehold("lease", "list", "--json", "--where", "hw-address=02:00:00:00:03:11", socket_path=node.socket)

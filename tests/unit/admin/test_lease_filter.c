@@ -58,7 +58,7 @@ TEST(values_of_another_form_are_refused)
         { "hostname",   ""                     },
         { "node",       "-1"                   },
         { "limit",      "0"                    },
-        { "limit",      "10001"                },
+        { "limit",      "100001"               },
         { "after",      "99999999999999999999" },
         { "after",      "0g@10.0.0.1"          },
         { "after",      "012@10.0.0.1"         },
@@ -163,22 +163,38 @@ TEST(conditions_beyond_the_capacity_are_refused)
 
 TEST(the_cursor_of_a_page_survives_its_text)
 {
-    struct lease_rank rank = { .address.v4 = ip4_of(0x0a000001), .n_key = LEASE_KEY_MAX + 1 };
+    const struct bytes none = bytes_of(NULL, 0);
+    struct lease_address address = { .v4 = ip4_of(0x0a000001) };
     struct lease_filter f = { .limit = 0 };
+    uint8_t key[LEASE_KEY_MAX + 1];
     char text[LEASE_RANK_TEXT_MAX];
 
-    memset(rank.key, 0xfe, sizeof rank.key);
-    assert_true(lease_filter_set(&f, "after", lease_rank_text(&rank, text), error));
-    assert_true(f.has_after);
-    assert_int_equal(f.after.n_key, rank.n_key);
-    assert_memory_equal(f.after.key, rank.key, sizeof rank.key);
-    assert_int_equal(f.after.address.v4.value, 0x0a000001);
-    rank.n_key = 0;
-    assert_string_equal(lease_rank_text(&rank, text), "10.0.0.1");
-    assert_true(prefix6_parse("2001:db8:8000::/56", &rank.address.v6));
-    assert_string_equal(lease_rank_text(&rank, text), "2001:db8:8000::_56");
+    memset(key, 0xfe, sizeof key);
+    (void)lease_rank_text(bytes_of(key, sizeof key), &address, text);
     assert_true(lease_filter_set(&f, "after", text, error));
-    assert_true(prefix6_equal(f.after.address.v6, rank.address.v6));
+    assert_true(f.has_after);
+    assert_int_equal(f.after.n_key, sizeof key);
+    assert_memory_equal(f.after.key, key, sizeof key);
+    assert_int_equal(f.after.address.v4.value, 0x0a000001);
+    assert_string_equal(lease_rank_text(none, &address, text), "10.0.0.1");
+    assert_true(prefix6_parse("2001:db8:8000::/56", &address.v6));
+    assert_string_equal(lease_rank_text(none, &address, text), "2001:db8:8000::_56");
+    assert_true(lease_filter_set(&f, "after", text, error));
+    assert_true(prefix6_equal(f.after.address.v6, address.v6));
+}
+
+TEST(the_longest_page_grows_with_the_leases)
+{
+    struct lease_filter f = { .limit = 0 };
+
+    assert_int_equal(lease_filter_limit(&f, 1000000), 1000);
+    assert_true(lease_filter_set(&f, "limit", "10000", error));
+    assert_int_equal(lease_filter_limit(&f, 50), 10000);
+    assert_int_equal(lease_filter_limit(&f, 1000000), 10000);
+    assert_true(lease_filter_set(&f, "limit", "100000", error));
+    assert_int_equal(lease_filter_limit(&f, 100000), 10000);
+    assert_int_equal(lease_filter_limit(&f, 1000000), 62500);
+    assert_int_equal(lease_filter_limit(&f, 4000000), 100000);
 }
 
 TEST(the_family_is_ipv4_unless_a_key_or_a_value_tells_another)
@@ -216,6 +232,7 @@ int main(void)
         cmocka_unit_test(a_pattern_matches_as_in_a_shell),
         cmocka_unit_test(conditions_beyond_the_capacity_are_refused),
         cmocka_unit_test(the_cursor_of_a_page_survives_its_text),
+        cmocka_unit_test(the_longest_page_grows_with_the_leases),
         cmocka_unit_test(the_family_is_ipv4_unless_a_key_or_a_value_tells_another),
     };
 

@@ -127,13 +127,13 @@ static void add_lease(void *data, const struct found_lease *found, struct instan
     }
 
     const struct act_texts shown = {
-        lease_address_format(&found->rank.address, address), texts[0], texts[1], texts[2]
+        lease_address_format(&found->address, address), texts[0], texts[1], texts[2]
     };
 
     act->now = now;
     act_add(
         act,
-        (struct act_row){ .address = found->rank.address,
+        (struct act_row){ .address = found->address,
                           .key = l->client_key,
                           .started_at = l->started_at,
                           .shown = shown });

@@ -7,7 +7,6 @@
 #include "base/printable.h"
 #include "proto/option/hex.h"
 #include "server/config/values.h"
-#include "server/services/json/rows.h"
 
 unsigned lease_families_parse(const char *text)
 {
@@ -33,16 +32,17 @@ static bool parse_rank(const char *value, struct lease_rank *ret)
     return lease_address_parse(at == NULL ? value : at + 1, &ret->address);
 }
 
-const char *lease_rank_text(const struct lease_rank *rank, char out[LEASE_RANK_TEXT_MAX])
+const char *lease_rank_text(
+    struct bytes key, const struct lease_address *address, char out[LEASE_RANK_TEXT_MAX])
 {
-    size_t n = 2 * (size_t)rank->n_key;
+    size_t n = 2 * key.n;
 
-    (void)bytes_format_hex(bytes_of(rank->key, rank->n_key), 0, out, LEASE_RANK_TEXT_MAX);
+    (void)bytes_format_hex(key, 0, out, LEASE_RANK_TEXT_MAX);
     if (n > 0) {
         out[n++] = '@';
     }
 
-    char *slash = strchr(lease_address_format(&rank->address, out + n), '/');
+    char *slash = strchr(lease_address_format(address, out + n), '/');
 
     if (slash != NULL) {
         *slash = '_';
@@ -101,7 +101,7 @@ static bool set_limit(struct lease_filter *f, const char *value)
 {
     uint64_t limit = 0;
 
-    f->limit = values_parse_number(value, ROWS_MAX, &limit) ? (unsigned)limit : 0;
+    f->limit = values_parse_number(value, LEASE_FILTER_LIMIT_MAX, &limit) ? (unsigned)limit : 0;
     return f->limit > 0;
 }
 
@@ -116,7 +116,7 @@ const struct lease_filter_key lease_filter_keys[] = {
     { "search",  set_search,  "part of an address, MAC address, name, comment, network or state" },
     { "sort",    set_sort,    "the name of a column, with - before it to begin with the last"    },
     { "columns", set_columns, "names of columns, with commas between"                            },
-    { "limit",   set_limit,   "a number from 1 to 10000"                                         },
+    { "limit",   set_limit,   "a number from 1 to 100000"                                        },
     { "after",   set_after,   "what \"next\" of an answer says"                                  },
     { NULL,      NULL,        NULL                                                               },
 };
@@ -152,6 +152,17 @@ unsigned lease_filter_families(const struct lease_filter *f)
         is_v6 = is_v6 || is_about_v6(&f->where.conditions[i]);
     }
     return f->families != 0 ? f->families : is_v6 ? LEASE_IPV6 : LEASE_IPV4;
+}
+
+/* Each page scans all leases. With pages of a fixed size, a whole list would take the square of
+ * their number; with pages of any size, a small host would lack the memory. */
+unsigned lease_filter_limit(const struct lease_filter *f, uint32_t n_leases)
+{
+    enum { ROWS_ALWAYS = 10000, PAGES = 16 };
+
+    const unsigned max = n_leases / PAGES > ROWS_ALWAYS ? n_leases / PAGES : ROWS_ALWAYS;
+
+    return f->limit == 0 ? LEASE_FILTER_LIMIT_DEFAULT : f->limit < max ? f->limit : max;
 }
 
 bool lease_condition_may_be_dns_name(const struct where_condition *c)

@@ -7,6 +7,7 @@
 enum {
     LEASE_FILTER_SEARCH_MAX = 401, /* fits any domain name, and any DUID with colons */
     LEASE_FILTER_LIMIT_DEFAULT = 1000,
+    LEASE_FILTER_LIMIT_MAX = 100000,
 };
 
 /* The position of a lease in the requested order: its sort key, then its address. Also the paging
@@ -45,6 +46,9 @@ extern const struct lease_filter_key lease_filter_keys[];
  * IPv4. */
 unsigned lease_filter_families(const struct lease_filter *f);
 
+/* Returns how many rows a page of @f has at most, on a node with @n_leases. */
+unsigned lease_filter_limit(const struct lease_filter *f, uint32_t n_leases);
+
 /* Returns true if @f filters or sorts by @column. */
 bool lease_filter_reads(const struct lease_filter *f, enum lease_column column);
 
@@ -63,6 +67,7 @@ bool lease_condition_may_be_dns_name(const struct where_condition *c);
  * one. Returns @out. */
 enum { LEASE_RANK_TEXT_MAX = 2 * (LEASE_KEY_MAX + 1) + 1 + PREFIX6_TEXT_MAX };
 
-const char *lease_rank_text(const struct lease_rank *rank, char out[LEASE_RANK_TEXT_MAX]);
+const char *lease_rank_text(
+    struct bytes key, const struct lease_address *address, char out[LEASE_RANK_TEXT_MAX]);
 
 #endif

@@ -54,7 +54,7 @@ static json_t *dns_names_of(
         return NULL;
     }
     for (unsigned i = 0; i < page->n; i++) {
-        addresses[i] = lease_address_ip(&page->at[i].rank.address);
+        addresses[i] = lease_address_ip(&page->at[i].address);
     }
 
     json_t *found = dns_names_fetch(request, answer, addresses, page->n);
@@ -111,7 +111,10 @@ static bool put_row(
 /* Serializes the page row by row: a JSON tree would take twenty times the memory, for each
  * concurrent request. Returns NULL when out of memory. */
 static char *page_text(
-    const struct lease_list *l, const struct lease_page *page, const json_t *dns_names)
+    const struct lease_list *l,
+    const struct lease_cache *cache,
+    const struct lease_page *page,
+    const json_t *dns_names)
 {
     static const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII;
     const char *quote = page->is_truncated ? "\"" : "";
@@ -122,7 +125,7 @@ static char *page_text(
     json_t *columns = names(&l->filter);
 
     if (page->is_truncated) {
-        (void)lease_rank_text(&page->at[page->n - 1].rank, next);
+        (void)lease_rank_text(page->at[page->n - 1].key, &page->at[page->n - 1].address, next);
     }
 
     bool is_whole = out != NULL && fputs("{\"columns\":", out) >= 0 &&
@@ -139,8 +142,11 @@ static char *page_text(
 
     json_decref(columns);
     for (unsigned i = 0; i < page->n && is_whole; i++) {
-        is_whole = fputs(i == 0 ? "" : ",", out) >= 0 &&
-                   put_row(out, &page->at[i], &l->filter, json_array_get(dns_names, i));
+        struct found_lease found;
+
+        is_whole = lease_find(cache, page->at[i].slot, &found) &&
+                   fputs(i == 0 ? "" : ",", out) >= 0 &&
+                   put_row(out, &found, &l->filter, json_array_get(dns_names, i));
     }
     is_whole = is_whole && fputs(l->more == NULL ? "]" : "],", out) >= 0 &&
                (l->more == NULL || json_dumpf(l->more, out, flags | JSON_EMBED) == 0) &&
@@ -174,7 +180,7 @@ static char *search_page(
                                 ? dns_names_of(request, answer, &page)
                                 : json_array();
 
-        text = dns_names == NULL ? NULL : page_text(l, &page, dns_names);
+        text = dns_names == NULL ? NULL : page_text(l, request->leases, &page, dns_names);
         json_decref(dns_names);
         lease_page_deinit(&page);
     }

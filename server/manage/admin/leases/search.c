@@ -19,38 +19,41 @@ struct search {
     void *data;
 
     unsigned limit;
-    struct found_lease *found; /* sorted and halved when it has 2 * (limit + 1) elements */
+    struct ranked_lease *kept; /* sorted and halved when it has 2 * (limit + 1) elements */
     size_t capacity;
-    unsigned n_found;
+    unsigned n_kept;
+    struct arena keys;
     bool has_failed;
     bool is_cut; /* then only leases before `worst` can be on the page */
-    struct lease_rank worst;
+    struct ranked_lease after, worst;
 };
+
+bool lease_find(const struct lease_cache *cache, uint32_t slot, struct found_lease *ret_found)
+{
+    if (!lease_cache_at(cache, slot, &ret_found->lease)) {
+        return false;
+    }
+    ret_found->v6 = lease_cache_v6(cache, slot);
+    if (ret_found->v6 == NULL) {
+        ret_found->address = (struct lease_address){ .v4 = ret_found->lease.address };
+        ret_found->subnet = lease_cache_subnet(cache, &ret_found->lease);
+    } else {
+        ret_found->address = (struct lease_address){ .v6 = ret_found->v6->prefix };
+        ret_found->subnet = lease_cache_subnet6(cache, ret_found->v6);
+    }
+    return true;
+}
 
 /* --- filtering --- */
 
-/* A lease of the cache that is being examined. */
-struct candidate {
-    const struct lease *lease;
-    const struct lease_v6 *v6;
-    const struct subnet_label *subnet;
-};
-
-static struct lease_address address_of(const struct candidate *c)
-{
-    return c->v6 == NULL ? (struct lease_address){ .v4 = c->lease->address }
-                         : (struct lease_address){ .v6 = c->v6->prefix };
-}
-
 static struct lease_cell cell_of(
-    const struct search *s, enum lease_column column, const struct candidate *c)
+    const struct search *s, enum lease_column column, const struct found_lease *c)
 {
     if (column != LEASE_COLUMN_DNS_NAME) {
-        return lease_cell_of(column, c->lease, c->v6, c->subnet);
+        return lease_cell_of(column, &c->lease, c->v6, c->subnet);
     }
 
-    struct lease_address address = address_of(c);
-    struct bytes name = lease_names_find(&s->beside->names, &address);
+    struct bytes name = lease_names_find(&s->beside->names, &c->address);
 
     return (struct lease_cell){ .kind = name.n == 0 ? LEASE_CELL_NONE : LEASE_CELL_TEXT,
                                 .bytes = name };
@@ -78,9 +81,9 @@ bool lease_meets(
     return where_meets(c, sent);
 }
 
-static bool is_noted(const struct block_table *noted, const struct candidate *c)
+static bool is_noted(const struct block_table *noted, const struct found_lease *c)
 {
-    const struct lease *l = c->lease;
+    const struct lease *l = &c->lease;
 
     return c->v6 != NULL ? block_table_of_client6(noted, l->client_key, l->hw_address) != NULL
                          : block_table_of_client(noted, l->client_key, l->hw_address) != NULL ||
@@ -88,19 +91,19 @@ static bool is_noted(const struct block_table *noted, const struct candidate *c)
 }
 
 static bool meets(
-    const struct search *s, const struct where_condition *c, const struct candidate *of)
+    const struct search *s, const struct where_condition *c, const struct found_lease *of)
 {
     if (c->key == WHERE_TAG) {
         return is_noted(s->beside->tagged, of);
     }
-    return lease_meets(c, of->lease, of->v6, of->subnet) ||
+    return lease_meets(c, &of->lease, of->v6, of->subnet) ||
            ((c->key == WHERE_DNS_NAME || lease_condition_may_be_dns_name(c)) &&
             where_meets_cell(c, cell_of(s, LEASE_COLUMN_DNS_NAME, of)));
 }
 
-static bool is_wanted(const struct search *s, const struct candidate *c)
+static bool is_wanted(const struct search *s, const struct found_lease *c)
 {
-    const struct lease *l = c->lease;
+    const struct lease *l = &c->lease;
 
     if (s->filter->is_for_held && !lease_period_is_held(&l->period, s->now)) {
         return false;
@@ -119,21 +122,12 @@ static bool is_wanted(const struct search *s, const struct candidate *c)
 
 /* --- sorting --- */
 
-static int compare_ranks(const struct lease_rank *a, const struct lease_rank *b)
+static int compare_forward(const void *left, const void *right)
 {
-    uint16_t n = a->n_key < b->n_key ? a->n_key : b->n_key;
-    int order = n == 0 ? 0 : memcmp(a->key, b->key, n);
+    const struct ranked_lease *a = left, *b = right;
+    const int order = bytes_compare(a->key, b->key);
 
-    if (order == 0) {
-        order = a->n_key - b->n_key;
-    }
     return order != 0 ? order : lease_address_compare(&a->address, &b->address);
-}
-
-static int compare_forward(const void *a, const void *b)
-{
-    return compare_ranks(
-        &((const struct found_lease *)a)->rank, &((const struct found_lease *)b)->rank);
 }
 
 static int compare_backward(const void *a, const void *b)
@@ -142,72 +136,61 @@ static int compare_backward(const void *a, const void *b)
 }
 
 static bool is_before(
-    const struct search *s, const struct lease_rank *a, const struct lease_rank *b)
+    const struct search *s, const struct ranked_lease *a, const struct ranked_lease *b)
 {
-    int order = compare_ranks(a, b);
+    int order = compare_forward(a, b);
 
     return s->filter->is_backward ? order > 0 : order < 0;
 }
 
 /* Leases with NULL in the sort column come last, in both directions. */
-static void rank_of(const struct search *s, const struct candidate *c, struct lease_rank *ret)
+static struct bytes key_of(
+    const struct search *s, const struct found_lease *c, uint8_t out[LEASE_KEY_MAX + 1])
 {
-    ret->address = address_of(c);
-    ret->n_key = 0;
-    if (s->filter->sort != LEASE_COLUMN_ADDRESS) {
-        struct lease_cell cell = cell_of(s, s->filter->sort, c);
-        size_t n = lease_cell_key(&cell, ret->key + 1);
-
-        ret->key[0] = (n == 0) != s->filter->is_backward;
-        ret->n_key = (uint16_t)(1 + n);
+    if (s->filter->sort == LEASE_COLUMN_ADDRESS) {
+        return bytes_of(NULL, 0);
     }
+
+    const struct lease_cell cell = cell_of(s, s->filter->sort, c);
+    const size_t n = lease_cell_key(&cell, out + 1);
+
+    out[0] = (n == 0) != s->filter->is_backward;
+    return bytes_of(out, 1 + n);
 }
 
 static void sort_and_cut(struct search *s, unsigned n)
 {
     qsort(
-        s->found,
-        s->n_found,
-        sizeof *s->found,
+        s->kept,
+        s->n_kept,
+        sizeof *s->kept,
         s->filter->is_backward ? compare_backward : compare_forward);
-    if (s->n_found >= n) {
-        s->n_found = n;
+    if (s->n_kept >= n) {
+        s->n_kept = n;
         s->is_cut = true;
-        s->worst = s->found[n - 1].rank;
+        s->worst = s->kept[n - 1];
     }
 }
 
-/* Keeps the lease if it can still be on the page. */
-static void keep(struct search *s, const struct candidate *c)
+/* Keeps the lease in @slot if it can still be on the page. */
+static void keep(struct search *s, const struct found_lease *c, uint32_t slot)
 {
-    if (!ARRAY_RESERVE(s->found, s->capacity, s->n_found + 1)) {
+    uint8_t key[LEASE_KEY_MAX + 1];
+    struct ranked_lease ranked = { key_of(s, c, key), c->address, slot };
+
+    if ((s->filter->has_after && !is_before(s, &s->after, &ranked)) ||
+        (s->is_cut && !is_before(s, &ranked, &s->worst))) {
+        return;
+    }
+    if (!ARRAY_RESERVE(s->kept, s->capacity, s->n_kept + 1)) {
         s->has_failed = true;
         return;
     }
-
-    struct found_lease *f = &s->found[s->n_found];
-
-    rank_of(s, c, &f->rank);
-    if ((s->filter->has_after && !is_before(s, &s->filter->after, &f->rank)) ||
-        (s->is_cut && !is_before(s, &f->rank, &s->worst))) {
-        return;
-    }
-    f->lease = *c->lease;
-    f->v6 = c->v6;
-    f->subnet = c->subnet;
-    s->n_found++;
-    if (s->n_found == 2 * (s->limit + 1)) {
+    ranked.key = arena_copy(&s->keys, ranked.key);
+    s->kept[s->n_kept++] = ranked;
+    if (s->n_kept == 2 * (s->limit + 1)) {
         sort_and_cut(s, s->limit + 1);
     }
-}
-
-static void visit(struct search *s, const struct candidate *c)
-{
-    const struct found_lease found = {
-        .rank.address = address_of(c), .lease = *c->lease, .v6 = c->v6, .subnet = c->subnet
-    };
-
-    s->visit(s->data, &found, s->now);
 }
 
 /* Scans the leases of @family, and returns the number of matches. */
@@ -215,16 +198,17 @@ static uint32_t scan_family(
     struct search *s, const struct lease_cache *cache, enum lease_family family)
 {
     uint32_t cursor = 0, slot = 0, n = 0;
-    struct lease l;
-    struct candidate c = { .lease = &l };
+    struct found_lease c;
 
     while (lease_cache_next(cache, family, &cursor, &slot)) {
-        (void)lease_cache_at(cache, slot, &l);
-        c.v6 = family == LEASE_IPV4 ? NULL : lease_cache_v6(cache, slot);
-        c.subnet = c.v6 == NULL ? lease_cache_subnet(cache, &l) : lease_cache_subnet6(cache, c.v6);
-        if (is_wanted(s, &c)) {
-            n++;
-            (s->visit == NULL ? keep : visit)(s, &c);
+        if (!lease_find(cache, slot, &c) || !is_wanted(s, &c)) {
+            continue;
+        }
+        n++;
+        if (s->visit == NULL) {
+            keep(s, &c, slot);
+        } else {
+            s->visit(s->data, &c, s->now);
         }
     }
     return n;
@@ -265,23 +249,28 @@ int lease_search(
     const struct lease_beside *beside,
     struct lease_page *ret_page)
 {
-    struct search s = { .filter = f,
-                        .beside = beside,
-                        .limit = f->limit == 0 ? LEASE_FILTER_LIMIT_DEFAULT : f->limit };
+    struct search s = {
+        .filter = f,
+        .beside = beside,
+        .limit = lease_filter_limit(f, lease_cache_slots(cache)),
+        .after = { .key = bytes_of(f->after.key, f->after.n_key), .address = f->after.address },
+    };
 
     *ret_page = (struct lease_page){ .n = 0 };
-    if (!ARRAY_RESERVE(s.found, s.capacity, 1)) { /* qsort() takes no NULL */
+    if (!ARRAY_RESERVE(s.kept, s.capacity, 1)) { /* qsort() takes no NULL */
         return ERR_NOMEM;
     }
+    arena_init(&s.keys);
     ret_page->n_all = scan(&s, cache);
-    if (s.has_failed) {
-        free(s.found);
+    sort_and_cut(&s, s.limit + 1);
+    ret_page->is_truncated = s.n_kept > s.limit;
+    ret_page->n = ret_page->is_truncated ? s.limit : s.n_kept;
+    ret_page->at = s.kept;
+    ret_page->keys = s.keys;
+    if (s.has_failed || s.keys.is_exhausted) {
+        lease_page_deinit(ret_page);
         return ERR_NOMEM;
     }
-    sort_and_cut(&s, s.limit + 1);
-    ret_page->is_truncated = s.n_found > s.limit;
-    ret_page->n = ret_page->is_truncated ? s.limit : s.n_found;
-    ret_page->at = s.found;
     return 0;
 }
 
@@ -289,4 +278,5 @@ void lease_page_deinit(struct lease_page *p)
 {
     free(p->at);
     p->at = NULL;
+    arena_deinit(&p->keys);
 }

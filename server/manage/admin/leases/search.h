@@ -1,6 +1,7 @@
 #ifndef ADMIN_LEASES_SEARCH_H
 #define ADMIN_LEASES_SEARCH_H
 
+#include "base/arena.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/leases/lease_names.h"
 #include "server/manage/admin/leases/search_term.h"
@@ -11,19 +12,32 @@
  *
  * A single scan keeps the top n. So all sort orders, and all pages, cost the same.
  */
-struct lease_page {
-    unsigned n;
-    struct found_lease *at; /* sorted */
-    uint32_t n_all;         /* matches on all pages */
-    bool is_truncated;      /* more pages follow */
-};
 
+/* A lease of the cache, which is borrowed until lease_cache_leave(). */
 struct found_lease {
-    struct lease_rank rank;
-    struct lease lease;        /* borrowed until lease_cache_leave() */
+    struct lease_address address;
+    struct lease lease;
     const struct lease_v6 *v6; /* NULL for IPv4 */
     const struct subnet_label *subnet;
 };
+
+/* The place of a lease in the order. It is small, because it gets sorted. */
+struct ranked_lease {
+    struct bytes key; /* as in a lease_rank */
+    struct lease_address address;
+    uint32_t slot;
+};
+
+struct lease_page {
+    unsigned n;
+    struct ranked_lease *at; /* sorted */
+    uint32_t n_all;          /* matches on all pages */
+    bool is_truncated;       /* more pages follow */
+    struct arena keys;
+};
+
+/* Like lease_cache_at(), but with all that the columns of a lease need. */
+bool lease_find(const struct lease_cache *cache, uint32_t slot, struct found_lease *ret_found);
 
 /* What a filter may need besides the leases. noted_clients.h reads the two sets. */
 struct lease_beside {
@@ -40,7 +54,7 @@ bool lease_meets(
     const struct lease_v6 *v6,
     const struct subnet_label *subnet);
 
-/* Gets a lease of the cache, whose rank has only the address. @now is the cache's time. */
+/* Gets a lease of the cache. @now is the cache's time. */
 typedef void lease_visitor(void *data, const struct found_lease *found, struct instant now);
 
 /* Visits all leases of @cache that match, in no order. */

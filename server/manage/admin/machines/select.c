@@ -141,17 +141,10 @@ int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX
 
 static void visit_lease(const struct scan *s, uint32_t slot)
 {
-    struct found_lease f = { .v6 = lease_cache_v6(s->cache, slot) };
+    struct found_lease f;
 
-    if (!lease_cache_at(s->cache, slot, &f.lease) || (f.v6 != NULL && f.v6->is_registration)) {
+    if (!lease_find(s->cache, slot, &f) || (f.v6 != NULL && f.v6->is_registration)) {
         return;
-    }
-    if (f.v6 == NULL) {
-        f.rank.address.v4 = f.lease.address;
-        f.subnet = lease_cache_subnet(s->cache, &f.lease);
-    } else {
-        f.rank.address.v6 = f.v6->prefix;
-        f.subnet = lease_cache_subnet6(s->cache, f.v6);
     }
     if (s->network == NULL || lease_meets(s->network, &f.lease, f.v6, f.subnet)) {
         s->query->visitor->lease(s->query->visitor->data, &f, lease_cache_time(s->cache));

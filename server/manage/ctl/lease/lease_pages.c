@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { PAGE = 10000 }; /* rows per request: the node's maximum, because each page scans all rows */
+enum { PAGE = 100000 }; /* rows per request: the node's maximum, because each page scans all rows */
 
 static bool is_of_prefixes(const struct ctl_line *line)
 {
@@ -29,7 +29,7 @@ static const char *family_of(const struct ctl_line *line)
 
 struct pages lease_pages(const struct ctl_line *line, uint64_t limit)
 {
-    static char query[sizeof "limit=10000&family=all"];
+    static char query[sizeof "limit=100000&family=all"];
     const unsigned page = limit > 0 && limit < PAGE ? (unsigned)limit : PAGE;
 
     (void)snprintf(query, sizeof query, "limit=%u%s", page, family_of(line));
