@@ -105,12 +105,14 @@ def add_indexes(database: sqlite3.Connection) -> None:
     database.execute("ANALYZE sqlite_schema")
 
 
+def statement(name: str, file: str = "storage/db/overlay.c") -> str:
+    """The SQL that a C file has in the array @name."""
+    literal = re.search(rf'{name}\[\] =((?:\s*"[^"]*")+);', (SOURCE / file).read_text())
+    return "".join(re.findall(r'"([^"]*)"', literal[1]))
+
+
 def add_overlay(database: sqlite3.Connection) -> None:
     """Lets the views show every tenth lease as lent, by the statements of storage/db/overlay.c."""
-    def statement(name: str) -> str:
-        literal = re.search(rf'{name}\[\] =((?:\s*"[^"]*")+);', (SOURCE / "storage/db/overlay.c").read_text())
-        return "".join(re.findall(r'"([^"]*)"', literal[1]))
-
     columns = ", ".join(name for name, in database.execute("SELECT name FROM pragma_table_info('binding')"))
     database.executescript(database.execute(statement("make_table_sql")).fetchone()[0])
     database.execute(f"INSERT INTO loan SELECT {columns} FROM binding WHERE state NOT NULL AND id % 10 = 0")

@@ -383,20 +383,25 @@ UNION ALL
 SELECT name, zone, address, NULL, NULL, 1, 'record', target, NULL, NULL, NULL
 FROM (SELECT DISTINCT * FROM name_record);
 
+-- The pools without their use, for which SQLite would read all leases.
+CREATE VIEW pool_ranges AS
+SELECT p.id, p.first, p.last,
+    n.name AS network,
+    (s.id >> 24) || '.' || (s.id >> 16 & 255) || '.' || (s.id >> 8 & 255) || '.' || (s.id & 255) || '/' || s.prefix_length AS subnet,
+    (p.first >> 24) || '.' || (p.first >> 16 & 255) || '.' || (p.first >> 8 & 255) || '.' || (p.first & 255) AS first_address,
+    (p.last >> 24) || '.' || (p.last >> 16 & 255) || '.' || (p.last >> 8 & 255) || '.' || (p.last & 255) AS last_address,
+    p.last - p.first + 1 - (SELECT coalesce(sum(e.last - e.first + 1), 0) FROM pool_exclude AS e WHERE e.pool_id = p.id) AS size
+FROM pool AS p
+JOIN subnet AS s ON s.id = p.subnet_id
+JOIN network AS n ON n.id = s.network_id;
+
 CREATE VIEW pools AS
 SELECT DISTINCT network, subnet, first_address, last_address, size, used, reserved,
     size - used - reserved - closed AS free,
     round(100.0 * (used + reserved + closed) / max(size, 1), 1) AS used_percent,
     spare, closed, headroom_only
 FROM (
-    SELECT
-        n.name AS network,
-        (s.id >> 24) || '.' || (s.id >> 16 & 255) || '.' || (s.id >> 8 & 255) || '.' || (s.id & 255) || '/' || s.prefix_length AS subnet,
-        (p.first >> 24) || '.' || (p.first >> 16 & 255) || '.' || (p.first >> 8 & 255) || '.' || (p.first & 255) AS first_address,
-        (p.last >> 24) || '.' || (p.last >> 16 & 255) || '.' || (p.last >> 8 & 255) || '.' || (p.last & 255) AS last_address,
-        p.last - p.first + 1 - (
-            SELECT coalesce(sum(e.last - e.first + 1), 0) FROM pool_exclude AS e
-            WHERE e.pool_id = p.id) AS size,
+    SELECT network, subnet, first_address, last_address, size,
         coalesce(u.used, 0) AS used,
         coalesce(u.spare, 0) AS spare,
         coalesce(u.closed, 0) AS closed,
@@ -407,9 +412,7 @@ FROM (
                 SELECT 1 FROM pool_exclude AS e
                 WHERE e.pool_id = p.id AND r.address BETWEEN e.first AND e.last)
         ) - coalesce(u.used_reserved, 0) AS reserved
-    FROM pool AS p
-    JOIN subnet AS s ON s.id = p.subnet_id
-    JOIN network AS n ON n.id = s.network_id
+    FROM pool_ranges AS p
     LEFT JOIN pool_use AS u ON u.pool_id = +p.id -- without the +, SQLite scans u for each pool
 );
 

@@ -22,9 +22,8 @@ struct counting {
     uint32_t *hints; /* last pool found, for each block of 64 addresses */
 };
 
-/* With DISTINCT, SQLite omits the part of the view that reads the leases. */
 static const char pools_sql[] =
-    "SELECT DISTINCT network, subnet, first_address, last_address, size FROM pools";
+    "SELECT network, subnet, first_address, last_address, size FROM pool_ranges";
 
 /* Selects the excluded ranges, and then the reserved addresses. */
 static const char others_sql[] =
