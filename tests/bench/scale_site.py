@@ -1,7 +1,8 @@
 """The campus of tests/bench/scale: one node with DNS names, and the ways to ask it.
 
 Each network has 100 leases of IPv4, 25 of IPv6 and a delegated prefix, 25 reservations, of which 5 are in the settings, a block,
-a label, and 1000 rows of history."""
+a label, and 1000 rows of history. The limits of the history and of the events grow with the campus, so at any size both are full,
+and a new row pushes out an old one."""
 import collections
 import contextlib
 import ipaddress
@@ -16,7 +17,7 @@ from growth import empty_db
 from servers import LAN, UsualLab, children_seconds, wait_for
 from lab import Inside, request
 
-LEASES, LEASES6, RESERVED, IN_SETTINGS, ENDED = 100, 25, 25, 5, 1000
+LEASES, LEASES6, RESERVED, IN_SETTINGS, ENDED, EVENTS = 100, 25, 25, 5, 1000, 100
 PATIENCE_S = 900
 EDITOR = "sed -i 's/^lease-time: .*/lease-time: 3d/'"
 PAST = """with recursive number (n) as (select 1 union all select n + 1 from number where n < :ended)
@@ -98,6 +99,7 @@ class Site:
     def fill(self):
         self.write("network.yaml", self.lab.completed(
             f"names: {{zone: campus.example}}\nlease-time: 1d\n"
+            f"history: {{keep: {len(self.networks) * ENDED}}}\nevents: {{keep: {len(self.networks) * EVENTS}}}\n"
             f"networks:\n  - name: lan\n    subnets: [{{subnet: {LAN}.0/24}}]\n" +
             "".join(map(network, self.networks))))
         self.command("settings", "apply", "network.yaml", "--force")
