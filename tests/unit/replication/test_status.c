@@ -449,6 +449,26 @@ TEST(while_no_other_serves_those_that_do_count_at_once)
     }
 }
 
+/* Its own hold-down begins only with the next tick, which may also end that of the other. */
+TEST(a_node_that_returns_just_before_another_is_proven_stays_counted)
+{
+    const int64_t proven = 300 + STATUS_PROVEN_MS;
+    struct network_status lan = open_lan(), closed = open_lan();
+
+    closed.link_up = false;
+    hear_all(100, &lan);
+    for (unsigned i = 0; i < 3; i++) {
+        hear(i, 200, true, &closed);
+    }
+    (void)status_tick(&table, (struct instant){ 200 });
+    hear(2, 300, true, &lan);
+    (void)status_tick(&table, (struct instant){ 300 });
+    hear(0, proven - 10, true, &lan);
+    assert_true(serves(0, proven - 10));
+    (void)status_tick(&table, (struct instant){ proven });
+    assert_true(serves(0, proven) && serves(2, proven));
+}
+
 TEST(who_has_the_service_address_is_known_while_it_is_heard)
 {
     struct network_status lan = open_lan();
@@ -627,6 +647,8 @@ int main(void)
         cmocka_unit_test_setup(a_node_that_one_member_does_not_count_is_counted_by_none, fresh),
         cmocka_unit_test_setup(this_node_reports_the_nodes_that_it_does_not_count, fresh),
         cmocka_unit_test_setup(while_no_other_serves_those_that_do_count_at_once, fresh),
+        cmocka_unit_test_setup(
+            a_node_that_returns_just_before_another_is_proven_stays_counted, fresh),
         cmocka_unit_test_setup(who_has_the_service_address_is_known_while_it_is_heard, fresh),
         cmocka_unit_test_setup(who_answers_relays_alone_serves_their_clients_and_no_others, fresh),
         cmocka_unit_test_setup(
