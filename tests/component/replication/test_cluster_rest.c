@@ -304,9 +304,12 @@ TEST(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute)
 
 TEST(the_served_time_counts_neither_a_suspend_nor_a_wait_for_quorum)
 {
-    const struct command c = cluster_bind(2);
+    const struct command c = cluster_bind(2), earlier = cluster_bind(3);
 
     (void)begin(CLUSTER_N);
+    /* begin() writes no entry after its minute if the time was confirmed before that. */
+    cluster_assert_serving(&cluster);
+    assert_int_equal(cluster_propose(&cluster, 0, &earlier).outcome, OUTCOME_DONE);
     cluster_stop(&cluster, 1);
     cluster_stop(&cluster, 2);
 
