@@ -101,11 +101,15 @@ bool replica_is_starting(const struct replica *r)
            instant_before(replica_now(r), r->upkeep.starting_until);
 }
 
-static void extend_current(struct replica *r)
+/* Without a majority no leader change is in progress. What is left of its time would give this node
+ * quorum for a moment when a peer returns, and take it away again before the election. */
+static void update_current(struct replica *r)
 {
     if (r->is_started && !guard_is_installing(r->guard) && has_caught_up(r)) {
         r->upkeep.current_until =
             instant_add_ms(replica_now(r), (int64_t)HANDOVER_ELECTIONS * r->config.election_ms);
+    } else if (!status_has_majority(&r->status, replica_now(r))) {
+        r->upkeep.current_until = (struct instant){ INT64_MIN };
     }
 }
 
@@ -541,7 +545,7 @@ void upkeep_tick(struct replica *r)
             pending_retry_sent_before(&r->pending, instant_add_ms(now, -FORWARD_RETRY_MS));
     }
     contact_update(r, now);
-    extend_current(r);
+    update_current(r);
     disk_watch_tick(r, now);
     update_status(r);
     if (store_cluster_id(r->store) != 0) { /* or the peers may be of different clusters */

@@ -127,6 +127,35 @@ TEST(without_a_majority_a_proposal_times_out_and_nothing_is_applied)
     assert_false(replica_has_majority(cluster.nodes[leader].replica));
 }
 
+static bool is_leaderless_and_alone(struct cluster *c, void *data)
+{
+    const struct replica *r = c->nodes[*(unsigned *)data].replica;
+
+    return replica_leader(r) == 0 && !replica_has_majority(r);
+}
+
+static bool has_quorum(struct cluster *c, void *data)
+{
+    return replica_has_majority(c->nodes[*(unsigned *)data].replica);
+}
+
+/* With these timeouts, the follower is back within the time that a leader change may take. */
+TEST(a_node_that_has_lost_quorum_has_it_again_only_with_a_leader)
+{
+    cluster.config.election_ms = 1000;
+    cluster_form(&cluster);
+
+    unsigned leader = cluster_leader(&cluster);
+
+    cluster_stop(&cluster, (leader + 1) % CLUSTER_N);
+    cluster_stop(&cluster, (leader + 2) % CLUSTER_N);
+    assert_true(cluster_run_until(&cluster, 20000, is_leaderless_and_alone, &leader));
+    cluster_run(&cluster, 200);
+    cluster_start(&cluster, (leader + 1) % CLUSTER_N);
+    assert_true(cluster_run_until(&cluster, 20000, has_quorum, &leader));
+    assert_int_not_equal(replica_leader(cluster.nodes[leader].replica), 0);
+}
+
 /* ---- Data directories */
 
 static void remove_in(unsigned i, const char *name)
@@ -215,6 +244,7 @@ int main(void)
         CASE(
             a_leader_that_steps_down_is_followed_by_another_and_its_commands_go_on, cluster_formed),
         CASE(without_a_majority_a_proposal_times_out_and_nothing_is_applied, cluster_formed),
+        CASE(a_node_that_has_lost_quorum_has_it_again_only_with_a_leader, cluster_fresh),
         CASE(
             rule_73_a_node_whose_log_is_gone_comes_back_as_a_new_member_and_votes_when_it_has_everything,
             cluster_formed),
