@@ -1293,6 +1293,81 @@ classes:
   lease-time: 1h
 reservations:
 - {hw-address: "02:00:00:00:00:01", classes: [lease-1h]}
+=== the address lists of DHCPv6 are the same lists, without the delegated prefixes
+/ip pool
+add name=a ranges=10.7.0.100-10.7.0.199
+/ip dhcp-server
+add address-lists=both,four address-pool=a interface=b name=lan
+/ip address
+add address=10.7.0.1/24 interface=b
+/ip dhcp-server network
+add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1
+/ipv6 pool
+add name=hosts prefix=2001:db8:1::/112 prefix-length=128
+add name=homes prefix=2001:db8:100::/48 prefix-length=56
+/ipv6 dhcp-server
+add address-lists=both,six address-pool=hosts interface=b name=lan6 prefix-pool=homes
+/ipv6 dhcp-server binding
+add address=2001:db8:100:100::/56 address-lists=sites duid=0x00030001020000000001 server=lan6
+add address=2001:db8:1::5 address-lists=admins duid=0x00030001020000000001 server=lan6
+/ip firewall filter
+add chain=forward src-address-list=six
+add chain=forward src-address-list=both
+/ipv6 firewall filter
+add chain=input src-address-list=admins
+add chain=forward src-address-list=four
+--- told
+13 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
+15 left out: the address list "sites" loses 2001:db8:100:100::/56, because the nodes publish no delegated prefix: add a fixed entry under /ipv6 firewall address-list
+0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
+16 changed: a host: line 15 is for the same client in the same network; the two become one reservation
+16 changed: the nodes publish the address list "admins", and each router must fetch it (FIREWALL.md)
+16 changed: after a restart of a router, the address list "admins" is empty until a node answers: meanwhile the IPv6 input rule in line 21 (accept) does not admit its clients
+13 left out: the address list "both" loses the prefixes of lan, because the nodes publish no delegated prefix: add a fixed entry under /ipv6 firewall address-list
+4 changed: the nodes publish the address list "both", and each router must fetch it (FIREWALL.md)
+4 changed: after a restart of a router, the address list "both" is empty until a node answers: meanwhile the forward rule in line 19 (accept) does not admit its clients
+22 problem: this rule will match all clients of lan, which were on the address list "four" only in IPv4, because a list has both families; if it must not, give it a list of another name
+4 changed: the nodes publish the address list "four", and each router must fetch it (FIREWALL.md)
+4 changed: after a restart of a router, the address list "four" is empty until a node answers: meanwhile the IPv6 forward rule in line 22 (accept) does not admit its clients
+13 left out: the address list "six" loses the prefixes of lan, because the nodes publish no delegated prefix: add a fixed entry under /ipv6 firewall address-list
+18 problem: this rule will match all clients of lan, which were on the address list "six" only in IPv6, because a list has both families; if it must not, give it a list of another name
+13 changed: the nodes publish the address list "six", and each router must fetch it (FIREWALL.md)
+13 changed: after a restart of a router, the address list "six" is empty until a node answers: meanwhile the forward rule in line 18 (accept) does not admit its clients
+0 changed: the files do not tell from which addresses the routers reach the nodes: check routers below address-lists, for no other address gets the lists
+--- made
+address-lists:
+  routers: [10.7.0.1]
+  secret: the-secret-of-the-lists
+  lists:
+  - {name: admins, tag: admins}
+  - {name: both, networks: [lan]}
+  - {name: four, networks: [lan]}
+  - {name: six, networks: [lan]}
+networks:
+- name: lan
+  authoritative: yes
+  lease-time: 30m
+  subnets:
+  - subnet: 10.7.0.0/24
+    options:
+      routers: 10.7.0.1
+      domain-name-servers: 10.7.0.1
+    pools:
+    - {range: 10.7.0.100-10.7.0.199}
+  ipv6:
+    preference: 255
+    rapid-commit: yes
+    lease-time: {default: 3d, min: 3d, max: 3d}
+    preferred: "90%"
+    subnets:
+    - subnet: "2001:db8:1::/64"
+      pools:
+      - {range: "2001:db8:1::-2001:db8:1::ffff"}
+    delegation:
+    - {prefix: "2001:db8:100::/48", length: 56}
+    reservations:
+    - {duid: "00:03:00:01:02:00:00:00:00:01", address6: "2001:db8:1::5", prefixes: ["2001:db8:100:100::/56"], tags: [
+        admins]}
 === address lists become tags and lists, and the report says what the rules do while one is empty
 /ip pool
 add name=a ranges=10.7.0.100-10.7.0.199

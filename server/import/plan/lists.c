@@ -98,6 +98,40 @@ struct plan_list *plan_add_list(
     return list;
 }
 
+static bool has_member(const struct plan_member *m, const struct plan_network *network)
+{
+    while (m != nullptr && m->network != network) {
+        m = m->next;
+    }
+    return m != nullptr;
+}
+
+void plan_add_member(struct plan *p, struct plan_member **at, const struct plan_network *network)
+{
+    if (has_member(*at, network)) {
+        return;
+    }
+    while (*at != nullptr) {
+        at = &(*at)->next;
+    }
+    *at = arena_array(&p->arena, 1, sizeof **at);
+    if (*at != nullptr) {
+        (*at)->network = network;
+    }
+}
+
+void plan_note_unlisted(struct plan *p, unsigned line, const char *name, const char *what)
+{
+    plan_note(
+        p,
+        PLAN_LEFT_OUT,
+        line,
+        "the address list \"%s\" loses %s, because the nodes publish no delegated prefix: add a "
+        "fixed entry under /ipv6 firewall address-list",
+        name,
+        what);
+}
+
 void plan_add_tag(struct plan *p, struct plan_reservation *r, const char *tag)
 {
     size_t size = strlen(tag);
@@ -115,6 +149,15 @@ void plan_add_tag(struct plan *p, struct plan_reservation *r, const char *tag)
             "the tag %s: the tags of a host have at most %d octets, so its client leaves that list",
             tag,
             TAGS_MAX);
+    }
+}
+
+void plan_join_tags(
+    struct plan *p, struct plan_reservation *r, const struct plan_reservation *other)
+{
+    r->tags = plan_copy_names(p, r->tags); /* the parts of a host share them */
+    for (const struct plan_name *t = other->tags; t != nullptr; t = t->next) {
+        plan_add_tag(p, r, t->name);
     }
 }
 
@@ -171,6 +214,46 @@ static void drop_lost_networks(const struct plan *p, struct plan_member **at)
     }
 }
 
+/* A router has a list of this name for each family, and the nodes fill both. That changes what a
+ * rule does if only the server of the other family has put the clients of @n on the list. */
+static void note_widened(
+    struct plan *p, const struct plan_list *l, const struct plan_network *n, bool is_ipv6)
+{
+    if (l->rule_lines[is_ipv6] == 0) {
+        return;
+    }
+    plan_note(
+        p,
+        PLAN_PROBLEM,
+        l->rule_lines[is_ipv6],
+        "this rule will match all clients of %s, which were on the address list \"%s\" only in "
+        "IPv%d, because a list has both families; if it must not, give it a list of another name",
+        n->name,
+        l->name,
+        is_ipv6 ? 4 : 6);
+}
+
+/* Gives @l the networks whose DHCPv6 servers have named it. The families are joined by now. */
+static void join_families(struct plan *p, struct plan_list *l)
+{
+    for (const struct plan_network *n = p->networks; n != nullptr; n = n->next) {
+        const bool has_addresses6 = n->ipv6 != nullptr && n->ipv6->subnets != nullptr;
+        const bool is_in4 = has_member(l->networks, n);
+        const bool is_in6 = has_member(l->networks6, n->ipv6);
+
+        if (is_in6 && n->ipv6 != nullptr && n->ipv6->delegations != nullptr) {
+            plan_note_unlisted(
+                p, n->ipv6->line, l->name, plan_text(p, "the prefixes of %s", n->name));
+        }
+        if (has_addresses6 && n->subnets != nullptr && is_in4 != is_in6) {
+            note_widened(p, l, n, is_in4);
+        }
+        if (has_addresses6 && is_in6) {
+            plan_add_member(p, &l->networks, n);
+        }
+    }
+}
+
 static void note_unpublished(struct plan *p, const struct plan_list *l, bool is_for_hosts)
 {
     plan_note(
@@ -220,11 +303,13 @@ void plan_finalize_lists(struct plan *p, bool is_for_hosts)
         for (const struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
             count_hosts(p, s->reservations);
         }
+        count_hosts(p, n->ipv6 == nullptr ? nullptr : n->ipv6->reservations);
     }
     count_hosts(p, p->global_hosts);
     count_hosts(p, p->loose);
     for (struct plan_list **at = &p->lists->first; *at != nullptr;) {
         drop_lost_networks(p, &(*at)->networks);
+        join_families(p, *at);
         if ((*at)->n_hosts == 0 && (*at)->networks == nullptr) {
             *at = (*at)->next;
             continue;

@@ -19,8 +19,10 @@ struct plan_list {
     struct bytes theirs; /* the same, as the router has it */
     const char *tag;
     struct plan_member *networks;
+    struct plan_member *networks6; /* of the IPv6 plan; in the end they are among `networks` */
     unsigned n_hosts;
     unsigned n_rules;       /* of the firewall, which name it */
+    unsigned rule_lines[2]; /* of a rule of IPv4, and of one of IPv6; or 0 */
     const char *when_empty; /* what the first of these do then */
     bool guards_router;     /* while it is empty, its members may be locked out of the router */
 };
@@ -51,8 +53,18 @@ struct plan_list *plan_find_list(const struct plan *p, const char *name);
 struct plan_list *plan_add_list(
     struct plan *p, const char *name, struct bytes theirs, unsigned line);
 
+/* Adds @network to the list of members at @at, unless it is there. */
+void plan_add_member(struct plan *p, struct plan_member **at, const struct plan_network *network);
+
+/* Reports that the list @name loses @what, which are delegated prefixes. */
+void plan_note_unlisted(struct plan *p, unsigned line, const char *name, const char *what);
+
 /* Gives @r the @tag, or reports that it has no room for that. */
 void plan_add_tag(struct plan *p, struct plan_reservation *r, const char *tag);
+
+/* Gives @r the tags of @other, which is merged into it. */
+void plan_join_tags(
+    struct plan *p, struct plan_reservation *r, const struct plan_reservation *other);
 
 /* Drops the lists without members, collects the queues, and reports both. If the plan
  * @is_for_hosts, it makes no settings, and so publishes no list. */

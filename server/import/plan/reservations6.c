@@ -2,6 +2,7 @@
 
 #include "server/import/plan/global_hosts.h"
 #include "server/import/plan/ipv6.h"
+#include "server/import/plan/lists.h"
 #include "server/import/plan/options.h"
 
 /* The IPv6 reservations of a plan: assigns each to a network, with one per client there. */
@@ -177,6 +178,7 @@ void plan_join_hosts6(
     }
     first->options = options;
     first->classes = classes;
+    plan_join_tags(p, first, r);
     first->hostname = first->hostname != nullptr ? first->hostname : r->hostname;
     first->comment = first->comment != nullptr ? first->comment : r->comment;
     plan_note(

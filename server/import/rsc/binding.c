@@ -3,6 +3,7 @@
 #include "proto/dhcp6/duid.h"
 #include "proto/identifier.h"
 #include "server/import/plan/ipv6.h"
+#include "server/import/plan/lists.h"
 #include "server/import/rsc/parts.h"
 
 /* Imports the static DHCPv6 bindings (/ipv6 dhcp-server binding) as reservations. These apply to
@@ -68,7 +69,15 @@ static bool read_binding(
         in->plan,
         ret_leased->length == IP6_BITS ? &host->addresses6 : &host->prefixes,
         plan_prefix6_text(in->plan, *ret_leased));
-    return read_client(in, duid, host);
+    if (!read_client(in, duid, host)) {
+        return false;
+    }
+    if (host->prefixes != nullptr) {
+        rsc_take_prefix_lists(in, c, host->prefixes->name);
+    } else {
+        rsc_take_lease_lists(in, c, host);
+    }
+    return true;
 }
 
 /* --- for `lease import rsc` --- */
@@ -94,6 +103,7 @@ static void add_loose(
             p,
             host->prefixes != nullptr ? &r->prefixes : &r->addresses6,
             (host->prefixes != nullptr ? host->prefixes : host->addresses6)->name);
+        plan_join_tags(p, r, host);
         return;
     }
     host->network = server == nullptr ? nullptr : import_mapped(p, in->options, server);

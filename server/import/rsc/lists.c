@@ -7,8 +7,8 @@
 #include "server/import/rsc/parts.h"
 
 /*
- * Imports the `address-lists` of static leases and of servers, and finds the addresses from which
- * the routers will ask for them. A client is on the lists of both its lease and its server.
+ * Imports the `address-lists` of static leases, bindings and servers, and finds the addresses from
+ * which the routers will ask for them. A client is on the lists of both its lease and its server.
  *
  * The lists of a second router are in the plan of the first, so its own plan has none.
  */
@@ -53,21 +53,27 @@ void rsc_take_lease_lists(
     }
 }
 
+void rsc_take_prefix_lists(
+    struct rsc_import *in, const struct rsc_command *binding, const char *prefix)
+{
+    for (struct bytes rest = rsc_lists_of(binding); rest.n > 0;) {
+        const struct bytes name = rsc_next_item(&rest, ',');
+
+        if (name.n > 0) {
+            plan_note_unlisted(
+                in->plan, binding->line, plan_decode(in->plan, name, in->options->charset), prefix);
+        }
+    }
+}
+
 static void take_server(
     struct rsc_import *in, const struct rsc_command *c, const struct plan_network *network)
 {
     for (struct bytes rest = rsc_lists_of(c); network != nullptr && rest.n > 0;) {
         struct plan_list *list = next_list(in, c, &rest);
-        struct plan_member **at = list == nullptr ? nullptr : &list->networks;
 
-        while (at != nullptr && *at != nullptr && (*at)->network != network) {
-            at = &(*at)->next;
-        }
-        if (at != nullptr && *at == nullptr) {
-            *at = arena_array(&in->plan->arena, 1, sizeof **at);
-        }
-        if (at != nullptr && *at != nullptr) {
-            (*at)->network = network;
+        if (list != nullptr) {
+            plan_add_member(in->plan, rsc_is_ipv6(c) ? &list->networks6 : &list->networks, network);
         }
     }
 }
@@ -177,6 +183,9 @@ void rsc_take_lists(struct rsc_import *in)
         return;
     }
     for (const struct rsc_record *s = in->servers; s != nullptr; s = s->next) {
+        take_server(in, &s->command, s->network);
+    }
+    for (const struct rsc_record *s = in->servers6; s != nullptr; s = s->next) {
         take_server(in, &s->command, s->network);
     }
     for (const struct rsc_twin *t = in->twins; t != nullptr; t = t->next) {

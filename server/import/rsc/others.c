@@ -138,8 +138,7 @@ static struct bytes limit_of(const struct rsc_record *lease)
 static void note_same(
     struct rsc_import *in, const struct rsc_record *lease, const struct rsc_record *ours)
 {
-    const struct bytes lists =
-        rsc_is_ipv6(&lease->command) ? bytes_of(nullptr, 0) : rsc_lists_of(&lease->command);
+    const struct bytes lists = rsc_lists_of(&lease->command);
     const struct bytes limit =
         rsc_is_ipv6(&lease->command) ? bytes_of(nullptr, 0) : limit_of(lease);
 
@@ -241,6 +240,13 @@ static void add_twins(struct rsc_import *in, struct rsc_import *other)
 
         rsc_add_twin(
             in, s, ours != nullptr || name == nullptr ? ours : rsc_by_name(in->servers, name));
+    }
+    for (const struct rsc_record *s = other->servers6; s != nullptr; s = s->next) {
+        const char *name = rsc_text(other, &s->command, "name");
+
+        if (name != nullptr && (rsc_runs(other, &s->command) || stands_by)) {
+            rsc_add_twin(in, s, rsc_by_name(in->servers6, name));
+        }
     }
 }
 

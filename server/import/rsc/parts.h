@@ -151,18 +151,22 @@ struct bytes rsc_next_item(struct bytes *rest, char separator);
 /* Returns the `address-lists` of a lease or server, which may be empty. */
 struct bytes rsc_lists_of(const struct rsc_command *c);
 
-/* Gives @r a tag for each address list of its @lease. */
+/* Gives @r a tag for each address list of its @lease, or of its binding of an address. */
 void rsc_take_lease_lists(
     struct rsc_import *in, const struct rsc_command *lease, struct plan_reservation *r);
+
+/* Reports the address lists of a @binding that delegates @prefix. */
+void rsc_take_prefix_lists(
+    struct rsc_import *in, const struct rsc_command *binding, const char *prefix);
 
 /* Lets the network of the server @ours, which may be nullptr, have the lists of @theirs too. */
 void rsc_add_twin(
     struct rsc_import *in, const struct rsc_record *theirs, const struct rsc_record *ours);
 
-/* Imports the lists of the servers, and completes all lists. The leases come first. */
+/* Imports the lists of the servers, and completes all lists. Leases and bindings come first. */
 void rsc_take_lists(struct rsc_import *in);
 
-/* Remember @c if it is a rule of the IPv4 firewall; and tell the lists of the plan about those. */
+/* Remember @c if it is a rule of a firewall; and tell the lists of the plan about those. */
 void rsc_observe_rule(struct rsc_import *in, const struct rsc_command *c);
 void rsc_take_rules(struct rsc_import *in);
 

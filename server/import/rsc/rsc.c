@@ -512,13 +512,13 @@ int import_rsc(struct plan *p, struct bytes text, const struct import_options *o
         rsc_take_server_options(&in, &s->command);
     }
     rsc_take_leases(&in);
-    rsc_take_lists(&in);
     if (!options->is_for_hosts) {
         rsc_cede_to_router(&in);
         rsc_note_probes(&in);
         rsc_take_servers6(&in);
     }
     rsc_take_bindings(&in);
+    rsc_take_lists(&in);
     if (p->ipv6 != nullptr) {
         plan_note_hidden_duid(p->ipv6, "/ipv6 dhcp-server print detail shows it");
     }

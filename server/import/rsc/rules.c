@@ -10,11 +10,9 @@
  */
 constexpr int JUMPS_MAX = 8; /* from the chain input */
 
-static const char firewall[] = "ip firewall ";
-
 void rsc_observe_rule(struct rsc_import *in, const struct rsc_command *c)
 {
-    if (strncmp(c->menu, firewall, strlen(firewall)) != 0 || rsc_value(c, "chain") == nullptr ||
+    if (strstr(c->menu, " firewall ") == nullptr || rsc_value(c, "chain") == nullptr ||
         rsc_is_yes(c, "disabled")) {
         return;
     }
@@ -38,17 +36,17 @@ static const char *text_of(
 
 static const char *chain_of(struct rsc_import *in, const struct rsc_command *c, const char *key)
 {
-    return plan_text(in->plan, "%s %s", c->menu + strlen(firewall), text_of(in, c, key, ""));
+    return plan_text(in->plan, "%s %s", c->menu, text_of(in, c, key, ""));
 }
 
-/* Returns the chains that a packet for the router itself may pass. */
+/* Returns the chains that an IPv4 packet for the router itself may pass. */
 static struct name_index find_input_chains(struct rsc_import *in)
 {
     struct name_index chains = {};
     size_t n_before = 0;
 
-    name_index_put(&chains, &in->plan->arena, "filter input", in);
-    name_index_put(&chains, &in->plan->arena, "raw prerouting", in);
+    name_index_put(&chains, &in->plan->arena, "ip firewall filter input", in);
+    name_index_put(&chains, &in->plan->arena, "ip firewall raw prerouting", in);
     for (int i = 0; i < JUMPS_MAX && chains.n > n_before; i++) {
         n_before = chains.n;
         for (const struct rsc_record *r = in->rules; r != nullptr; r = r->next) {
@@ -130,13 +128,15 @@ static void take_rule(
     const char *action = text_of(in, c, "action", "accept");
     const struct effect *effect = effect_of(action, is_negated);
 
+    list->rule_lines[rsc_is_ipv6(c)] = c->line;
     list->guards_router |= is_way_in && effect->may_lock_out;
     if (list->n_rules++ < PLAN_LIST_RULES_NAMED) {
         list->when_empty = plan_text(
             in->plan,
-            "%s%sthe %s rule in %s (%s) %s",
+            "%s%sthe %s%s rule in %s (%s) %s",
             list->n_rules == 1 ? "" : list->when_empty,
             list->n_rules == 1 ? "" : "; ",
+            rsc_is_ipv6(c) ? "IPv6 " : "",
             text_of(in, c, "chain", ""),
             plan_line_name(in->plan, c->line),
             action,

@@ -249,7 +249,8 @@ static void take_params(struct rsc_import *in, const struct rsc_command *c, stru
     rsc_note_radius(in, c);
 }
 
-static void take_server(struct rsc_import *in, const struct rsc_command *c)
+/* Returns its network, or nullptr when out of memory. */
+static struct plan_network *take_server(struct rsc_import *in, const struct rsc_command *c)
 {
     const char *name = rsc_text(in, c, "name");
     const char *addresses = rsc_text(in, c, "address-pool");
@@ -260,7 +261,7 @@ static void take_server(struct rsc_import *in, const struct rsc_command *c)
     struct plan_network *n = p == nullptr ? nullptr : import_network(p, in->options, theirs);
 
     if (n == nullptr) {
-        return;
+        return nullptr;
     }
     in->plan->has_serving = true;
     n->interface = theirs.instead;
@@ -274,15 +275,16 @@ static void take_server(struct rsc_import *in, const struct rsc_command *c)
     }
     take_pool(in, c, rsc_text(in, c, "prefix-pool"), n);
     plan_note(p, PLAN_TAKEN, c->line, "a DHCPv6 server");
+    return n;
 }
 
 void rsc_take_servers6(struct rsc_import *in)
 {
-    for (const struct rsc_record *s = in->servers6; s != nullptr; s = s->next) {
+    for (struct rsc_record *s = in->servers6; s != nullptr; s = s->next) {
         if (rsc_skip_server(in, &s->command)) {
             rsc_mark_read(&s->command);
         } else {
-            take_server(in, &s->command);
+            s->network = take_server(in, &s->command);
         }
     }
 }
