@@ -43,10 +43,10 @@ async function probe(m) {
 
 /** @param {Packet} p */
 function packetOf(p) {
-  const command = h("code", {}, p.command);
+  const command = h("pre", { class: "lines" }, p.command);
   return h("div", { class: "stack" }, h("p", {}, sentence(p.text)), p.command && [
     h("p", {}, "Run this on a RouterOS router. Enter its interface in the client's network."),
-    h("p", {}, command),
+    command,
     h("p", { class: "row" }, copyButton(command),
       h("small", {}, "This has not run on a real router."))]);
 }

@@ -95,16 +95,18 @@ function ownFields({ options = {} }, isOpen) {
  */
 export function fieldsOf(words, { isNew = false, showsOwn = false } = {}) {
   const everywhere = !isNew && isEverywhere(words);
+  /** @param {Record<string, string>} labels */
+  const textFields = (labels) => Object.entries(labels).map(([name, label]) => field(label, {
+    name,
+    value: textOf(words[name]),
+    disabled: everywhere && PLACES.includes(name),
+    spellcheck: "false",
+  }));
   return [
-    Object.entries({ ...FIELDS, ...state.status.ipv6 && OF_IPV6 }).map(([name, label]) =>
-      field(label, {
-        name,
-        value: textOf(words[name]),
-        disabled: everywhere && PLACES.includes(name),
-        spellcheck: "false",
-      })),
-    instead("No fixed address, and for all networks", "everywhere", everywhere, PLACES),
+    textFields(FIELDS),
     listFields(words.tags),
+    state.status.ipv6 && textFields(OF_IPV6),
+    instead("No fixed address, and for all networks", "everywhere", everywhere, PLACES),
     !isIpv6Alone(words) && ownFields(words, showsOwn),
   ];
 }

@@ -12,6 +12,7 @@ import { withNames } from "./verbatim.js";
 import { plural, sentence } from "./words.js";
 
 const SHOWN = 12; // questions
+const LONG_ANSWER = 15; // letters; a longer one would be cut off beside its button
 
 /**
  * @typedef {object} Question
@@ -47,6 +48,7 @@ export const isOpen = (q) => q.answer === undefined;
 function textField(q, { given, answer }) {
   const input = h("input", { value: given[q.id] ?? q.suggestion, autocomplete: "off", ...VERBATIM,
     "aria-invalid": String(Boolean(q.error)) });
+  input.classList.toggle("wide", input.value.length > LONG_ANSWER);
   const send = () => answer({ [q.id]: input.value.trim() });
   input.onchange = send;
   return [

@@ -85,6 +85,9 @@ export function commandsFor({ routers: all, subnets }) {
       routers[0].duties.some((command) => command.startsWith("/queue"))
         && " Queues keep the speed limits of your static leases.",
       rules.length > 0 && " The firewall rules let the replies to the nodes' pings pass."),
+    subnets?.some(({ subnet }) => subnet.includes(":"))
+      && h("p", {}, "The commands leave DHCPv6 alone. Disable the servers under ",
+        h("code", {}, "/ipv6 dhcp-server"), " yourself, and relay the networks that have no node."),
     namesNodes && addresses.some((address) => address.startsWith(UNKNOWN))
       && h("p", {}, `First replace each ${UNKNOWN}... by an address that this node has in one of `,
         "the networks that it will serve."),

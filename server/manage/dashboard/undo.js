@@ -2,7 +2,7 @@
 // that is, and refuses it if somebody has changed the same things since.
 
 import { ask } from "./ask.js";
-import { sentence } from "./words.js";
+import { prose, sentence } from "./words.js";
 
 const PATIENCE_MS = 120000; // for the largest import on a router
 
@@ -30,7 +30,8 @@ function undoOf(answers) {
  */
 export function doneWith(told, ...answers) {
   const notes = new Set(answers.map((done) => done.note).filter(Boolean));
-  return { told: [told, [...notes].map((note) => ` ${sentence(note)}`)], undo: undoOf(answers) };
+  const warnings = [...notes].map((note) => prose(` ${sentence(note)}`));
+  return { told: [told, warnings], undo: undoOf(answers) };
 }
 
 /**
