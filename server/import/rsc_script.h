@@ -21,15 +21,20 @@ struct rsc_script {
     bool is_at_options;
 };
 
-void rsc_script_begin(struct rsc_script *s);
+struct rsc_host {
+    const struct reservation *value;
+    struct bytes network; /* empty for a global reservation */
+    bool is_ipv6_alone;
+};
 
-/* @network is empty for a global reservation. */
-void rsc_script_add(
-    struct rsc_script *s, const struct reservation *r, struct bytes network, bool is_ipv6_alone);
+/* Sorts the @n @hosts by address, and writes them. */
+void rsc_script_write(struct rsc_script *s, struct rsc_host *hosts, size_t n);
 
-void rsc_script_end(struct rsc_script *s);
+/* Returns the command that puts an IPv4 @address on the list @name for good. Here and below, @name
+ * is in the router's encoding, and the result is nullptr when out of memory. */
+json_t *rsc_script_fixed_entry(struct bytes name, const char *address, const char *comment);
 
-/* Writes a line for each family, by which the router's address list @name follows @dns_name. */
-void rsc_script_follow_list(FILE *to, struct bytes name, const char *dns_name);
+/* Returns an array with a command for each family, by which the list @name follows @dns_name. */
+json_t *rsc_script_follow_list(struct bytes name, const char *dns_name);
 
 #endif

@@ -76,7 +76,8 @@ def set_up(owner, first, second):
                 ("guest", "vlan20", 20), ("phones", "vlan30", 30), ("cameras", r'"\CA\E0\EC\E5\F0\FB \$1"', 40))] + [
             "/ip dns forwarders add name=leasehold dns-servers=192.168.1.2,192.168.1.3",
             "/ip dns static add type=FWD name=lists.internal match-subdomain=yes forward-to=leasehold",
-            "/ip firewall address-list add list=cameras address=HASH.lists.internal comment=Leasehold"] + [
+            "/ip firewall address-list add list=cameras address=HASH.lists.internal comment=Leasehold",
+            "/ipv6 firewall address-list add list=cameras address=HASH.lists.internal comment=Leasehold"] + [
             f"/ip firewall filter add chain=forward action=accept protocol=icmp icmp-options=0:0 dst-address=192.168.1.{node}"
             """ comment="Leasehold's pings" place-before=[:pick [find where chain=forward dynamic=no] 0]""" for node in (2, 3)]
     owner.looks_right("setup-relays")

@@ -172,8 +172,7 @@ def test_the_script_for_routeros_has_the_encoding_that_is_named(node):
     code, script, notes = ctl(node, *export, "--charset", "windows-1251")
     assert code == 0 and "some texts stay in UTF-8" in notes
     assert f'comment="{escaped("Принтер", "cp1251")}"' in script and f'comment="{escaped("☎", "utf-8")}"' in script
-    answered = ask(node, "GET", route + "&charset=windows-1251")["rsc"]
-    assert sorted(answered.splitlines()) == sorted(script.splitlines())  # only the command sorts by address
+    assert ask(node, "GET", route + "&charset=windows-1251")["rsc"] == script
     assert ask_for_text(node, "GET", route + "&charset=ebcdic-us")[0] == 400
     assert [ctl(node, *export, "--charset", name)[0] for name in ("nonsense", "utf-16")] == [2, 2]
 

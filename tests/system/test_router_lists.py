@@ -70,6 +70,9 @@ def test_the_lists_and_queues_follow_from_the_set_up_to_the_way_back(office):
     router = office.lab.add_client("gateway", None)
     office.lab.ip(router, "address", "add", "192.168.1.251/24", "dev", "eth0")
     assert wait_for(lambda: [r[3] for r in dig(router, "192.168.1.2", names["admins"]).records] == [BOSS])
+    assert re.findall(r"RouterOS +(.*)", host.sh("leasehold lists --charset windows-1251")) == [
+        c for c in duties if re.search(r"address=\w+\.lists\.internal", c)]
+    assert sum(c.startswith("/ipv6 firewall address-list add ") for c in duties) == len(names)
     host.write("a.rsc", FILES["a.rsc"].decode("cp1251"))
     secret = re.search(r"secret: \S+", last["settings"])[0]
     assert secret in host.sh("leasehold import rsc a.rsc --charset windows-1251")

@@ -169,7 +169,7 @@ add address=192.168.1.20 address-lists=vip,staff comment=boss mac-address=02:00:
     copying, watching = (w for w in asked["warnings"] if "the script" in w["text"])
     assert '/system script "copy"' in copying["text"] and "no longer needed" in copying["text"] and "b.rsc" in copying["title"]
     assert '/tool netwatch "192.168.1.251"' in watching["text"] and "turn that on again" in watching["text"]
-    assert [router["duties"][3:] for router in asked["commands"]] == 2 * [[  # after those of the two lists
+    assert [router["duties"][5:] for router in asked["commands"]] == 2 * [[  # after those of the two lists
         "/queue simple add name=lease-192.168.1.20 target=192.168.1.20/32 max-limit=5M/5M limit-at=5M/5M"
         " burst-limit=8M/9M burst-threshold=5M/5M burst-time=1s/1s comment=boss"]]
     assert column(asked, "suggestion")["dns 192.168.20.0/24"] == "192.168.20.1"  # and not router A alone

@@ -5,8 +5,10 @@
 #include "server/import/export/ipv6.h"
 #include "server/import/export/leases_parts.h"
 #include "server/import/export/rsc.h"
+#include "server/import/export/rsc_lists.h"
 #include "server/import/export/rsc_out.h"
 #include "server/import/plan/ipv6.h"
+#include "storage/settings/address_lists.h"
 #include "storage/settings/names.h"
 #include "storage/settings/network6.h"
 
@@ -214,6 +216,7 @@ static void write_binding(
     struct bytes holder = lease_export_octets(lease, "duid", buffer);
     /* A reservation by DUID alone may be newer than another client's lease of the address. */
     bool is_known = holder.n > 0 && (r->hw_address.n > 0 || bytes_equal(holder, r->duid));
+    const struct address_lists *all = &s->settings->address_lists;
     FILE *to = s->to[BINDINGS];
     AUTO_FREE uint8_t *encoded = nullptr;
 
@@ -232,6 +235,9 @@ static void write_binding(
     }
     (void)fputs("add", to);
     rsc_out_pair(to, "address", text);
+    if (leased.length == IP6_BITS) { /* a delegated prefix has been on no list */
+        (void)rsc_out_lists(to, all, address_lists_of_reservation(all, r), s->charset);
+    }
     rsc_out_bytes(
         to,
         "comment",
@@ -304,9 +310,11 @@ static void write_server(struct script *s, const struct network *n)
                                  : d != nullptr         ? &d->times
                                                         : &n->ipv6.times;
     FILE *to = s->to[SERVERS];
+    const struct address_lists *all = &s->settings->address_lists;
     struct prefix6 addresses;
 
     (void)fputs("add", to);
+    (void)rsc_out_lists(to, all, address_lists_of_network(all, n), s->charset);
     if (served.pool != nullptr && largest_in(s, n, served.pool, &addresses)) {
         rsc_out_pair(to, "address-pool", write_pool(s, n, addresses, IP6_BITS));
     }
@@ -355,7 +363,6 @@ static void add_settings_notes(struct script *s)
             "the %u global reservations: a binding of RouterOS needs an address or a prefix",
             s->settings->n_reservations);
     }
-    export_note_lists(s->notes, s->settings);
     if (s->settings->n_requestors > 0) {
         plan_note(s->notes, PLAN_LEFT_OUT, 0, "leasequery");
     }

@@ -1,9 +1,11 @@
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
 #include "base/own.h"
 #include "proto/dhcp/message.h"
 #include "server/config/router_queue.h"
+#include "server/import/export/rsc_lists.h"
 #include "server/import/export/rsc_out.h"
 #include "server/import/rsc_script.h"
 #include "storage/settings/address_lists.h"
@@ -74,29 +76,9 @@ static void write_option_names(const struct rsc_script *e, struct option_list op
     }
 }
 
-/* A comma would split the name. */
-static bool can_name(const struct address_list *list)
-{
-    return memchr(list->name.at, ',', list->name.n) == nullptr;
-}
-
-/* Writes the lists of @set, and nothing if there is none. Returns their number. */
 static unsigned write_lists(FILE *to, const struct rsc_script *e, uint64_t set)
 {
-    uint8_t text[ADDRESS_LISTS_MAX * (ADDRESS_LIST_NAME_MAX + 1)];
-    struct writer names = writer_of(text, sizeof text);
-    AUTO_FREE uint8_t *encoded = nullptr;
-    unsigned n = 0;
-
-    for (unsigned i = 0; i < e->lists->n_lists; i++) {
-        if (set >> i & 1 && can_name(&e->lists->lists[i])) {
-            writer_bytes(&names, bytes_of_text(n++ == 0 ? "" : ","));
-            writer_bytes(&names, e->lists->lists[i].name);
-        }
-    }
-    rsc_out_bytes(
-        to, "address-lists", rsc_charset_encode(e->charset, writer_done(&names), &encoded));
-    return n;
+    return rsc_out_lists(to, e->lists, set, e->charset);
 }
 
 /* Returns whether @r has a tag that stands for no list and no queue. */
@@ -127,6 +109,14 @@ static const char *why_not(const struct reservation *r, bool is_ipv6_alone)
                                                                 : nullptr;
 }
 
+/* Returns the first IPv6 address of @r, or else its first prefix, or else one of length 0. */
+static struct prefix6 first_of_ipv6(const struct reservation *r)
+{
+    return r->n_addresses6 > 0 ? r->addresses6[0]
+           : r->n_prefixes > 0 ? r->prefixes[0]
+                               : (struct prefix6){};
+}
+
 static void print_left_out(
     FILE *notes, const struct reservation *r, struct bytes network, const char *why)
 {
@@ -135,7 +125,7 @@ static void print_left_out(
     if (!ip4_is_any(r->address)) {
         (void)ip4_format(r->address, name);
     } else if (r->n_addresses6 + r->n_prefixes > 0) {
-        (void)prefix6_format_short(r->n_addresses6 > 0 ? r->addresses6[0] : r->prefixes[0], name);
+        (void)prefix6_format_short(first_of_ipv6(r), name);
     } else {
         (void)bytes_format_hex(r->hw_address, ':', name, sizeof name);
     }
@@ -303,7 +293,7 @@ static void write_servers(struct rsc_script *e)
     for (unsigned i = 0; i < e->lists->n_lists; i++) {
         const struct address_list *list = &e->lists->lists[i];
 
-        if (!can_name(list)) {
+        if (!rsc_can_name(list)) {
             (void)fprintf(e->notes, "left out: address list %u: its name has a comma\n", i + 1);
             continue;
         }
@@ -316,31 +306,49 @@ static void write_servers(struct rsc_script *e)
     }
 }
 
-void rsc_script_begin(struct rsc_script *s)
+static void write_host(struct rsc_script *s, const struct rsc_host *host)
 {
-    s->options = json_object();
-    s->n_lines = 0;
-    s->is_at_options = true;
-    enter_menu(s, false);
-}
-
-void rsc_script_add(
-    struct rsc_script *s, const struct reservation *r, struct bytes network, bool is_ipv6_alone)
-{
-    const char *refusal = why_not(r, is_ipv6_alone);
+    const struct reservation *r = host->value;
+    const char *refusal = why_not(r, host->is_ipv6_alone);
 
     if (refusal != nullptr) {
-        print_left_out(s->notes, r, network, refusal);
+        print_left_out(s->notes, r, host->network, refusal);
         return;
     }
     for (unsigned i = 0; i < r->options.n; i++) {
         write_option(s, &r->options.at[i]);
     }
-    write_lease(s, r, network);
+    write_lease(s, r, host->network);
 }
 
-void rsc_script_end(struct rsc_script *s)
+/* Hosts without an IPv4 address get only a note. They are ordered by what that shows. */
+static int by_address(const void *left, const void *right)
 {
+    const struct rsc_host *one = left, *other = right;
+    const struct reservation *a = one->value, *b = other->value;
+
+    if (a->address.value != b->address.value) {
+        return a->address.value < b->address.value ? -1 : 1;
+    }
+
+    int order = ip6_compare(first_of_ipv6(a).address, first_of_ipv6(b).address);
+
+    order = order != 0 ? order : bytes_compare(one->network, other->network);
+    return order != 0 ? order : bytes_compare(a->hw_address, b->hw_address);
+}
+
+void rsc_script_write(struct rsc_script *s, struct rsc_host *hosts, size_t n)
+{
+    s->options = json_object();
+    s->n_lines = 0;
+    s->is_at_options = true;
+    enter_menu(s, false);
+    if (n > 0) {
+        qsort(hosts, n, sizeof *hosts, by_address);
+    }
+    FOREACH(host, hosts, n) {
+        write_host(s, host);
+    }
     write_servers(s);
     if (s->charset->has_unfit) {
         (void)fprintf(s->notes, RSC_CHARSET_UNFIT "\n", s->charset->name);

@@ -545,6 +545,7 @@ int import_files(
     };
     const int r = sort(&s);
 
+    set->charset = options->charset;
     take_samples(&s);
     for (unsigned i = 0; i < set->n; i++) {
         (void)plan_free(s.at[i].failed);

@@ -54,6 +54,7 @@ struct import_set {
     const struct import_file *main; /* nullptr: no file gives settings */
     struct plan *plan;              /* the settings, keys and notes; without @main, no networks */
     const char *name;               /* the file of those of its notes that name none */
+    const char *charset;            /* that of the options; may be nullptr */
     struct charset_sample sample;   /* of the texts that are not UTF-8 */
     bool lacks_charset;             /* so no other result is fit for use */
 };

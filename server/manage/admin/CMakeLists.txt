@@ -219,6 +219,7 @@ add_library(admin STATIC
   reservations/reservation_walk.c
   reservations/reservation_yaml.c
   reservations/reservations.c
+  reservations/router_charset.c
   reservations/unmet.c
   reservations/written_reservations.c
   revert/apply.c

@@ -734,8 +734,9 @@ const struct ctl_command ctl_commands[] = {
         .text = "show the address lists that the routers' firewalls follow",
         .more = "It prints each list's DNS name, the lines for RouterOS, when each router last "
                 "fetched it, and its members. Whoever knows a DNS name can look the members up "
-                "through a router, so do not publish the output.",
-        .options = OPTIONS(API, OPT(JSON)),
+                "through a router, so do not publish the output. --charset is the router's "
+                "encoding, which the lines of a list need if its name is not ASCII.",
+        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET)),
         .run = ctl_address_lists,
     },
     {

@@ -3,10 +3,10 @@
 import { ask } from "./ask.js";
 import { download, save } from "./csv.js";
 import { at, button, h } from "./dom.js";
-import { charsetField } from "./import_charset.js";
+import { askForCharset } from "./router_charset.js";
 import { forSpreadsheet } from "./spreadsheet.js";
 import { state } from "./state.js";
-import { act, explain, propose } from "./tell.js";
+import { act, explain } from "./tell.js";
 
 /** @returns {Promise<{told: string}>} */
 async function saveAll() {
@@ -32,27 +32,12 @@ async function saveScript(charset) {
   return { told: notes ? `${told} Its last lines say what RouterOS cannot take over.` : told };
 }
 
-/** @param {import("./import_charset.js").Charset[]} charsets */
-function askForCharset(charsets) {
-  let charset = "";
-  propose({
-    title: "Which encoding does the router use?",
-    says: ["Choose the one that you chose at the set-up, or UTF-8 if that did not ask. Each line "
-      + "shows how a router with that encoding writes some of your letters in its own export."],
-    fields: [h("div", { class: "stack" }, charsetField(charsets, undefined, (chosen) => {
-      charset = chosen;
-    }))],
-    verb: "Download",
-    act: () => saveScript(charset),
-  });
-}
-
 async function saveScriptOrAsk() {
   try {
     return await saveScript();
   } catch (error) {
     if (!error.problem?.charsets) throw error;
-    return askForCharset(error.problem.charsets);
+    return askForCharset(error.problem.charsets, "Download", saveScript);
   }
 }
 

@@ -5,6 +5,7 @@ import { button, h, link, to } from "./dom.js";
 import { copyButton, linesOf } from "./lines.js";
 import { addList, changeRouters, removeList } from "./list_settings.js";
 import { problemList } from "./problem.js";
+import { askForCharset } from "./router_charset.js";
 import { changed, state } from "./state.js";
 import { act } from "./tell.js";
 import { verbatim } from "./verbatim.js";
@@ -17,7 +18,7 @@ import { ago, count, plural, prose, sentence, withFullStop } from "./words.js";
  * @property {?string} tag
  * @property {string[]} networks
  * @property {string} dns_name
- * @property {string} routeros
+ * @property {?string[]} routeros null until the router's encoding is chosen
  * @property {Fetch[]} routers
  * @property {boolean} is_too_long
  * @property {?number} n_members
@@ -38,6 +39,7 @@ const SHOWN = 12; // members of a list, until somebody asks for all
 const OF_THE_PORT = ["dns-port-taken", "dns-not-listening"];
 
 let resolver = "routeros";
+let charset = "";
 
 /** @param {{alerts: Alert[]}} status */
 const alertsOf = (status) =>
@@ -53,7 +55,8 @@ export const watch = (status) => [status.settings_version, alertsOf(status).map(
  * @returns {Promise<Data>}
  */
 export async function load({ query }) {
-  const { lists } = await ask(query.all ? "/v1/lists" : `/v1/lists?limit=${SHOWN}`);
+  const wanted = { ...!query.all && { limit: `${SHOWN}` }, ...charset && { charset } };
+  const { lists } = await ask(`/v1/lists?${new URLSearchParams(wanted)}`);
   if (lists.length === 0) {
     return { lists };
   }
@@ -96,9 +99,31 @@ const fetchOf = ({ address, fetched_ms_ago: age, is_overdue: isOverdue }, at) =>
   h("p", { class: isOverdue && "alarm" }, `The router ${address} `,
     age === null ? "has not been seen to fetch it." : ["fetched it ", ago(at - age), "."]);
 
+async function chooseCharset() {
+  const { charsets } = await ask("/v1/lists?limit=0");
+  askForCharset(charsets, "Show the lines", async (chosen) => {
+    charset = chosen;
+    return {};
+  });
+}
+
+/** @param {List} list */
+function linesFor({ name, routeros }) {
+  /** @param {string} words */
+  const choose = (words) => button(words, () => act(chooseCharset));
+  if (!routeros) {
+    return [h("p", {}, "The lines for RouterOS must spell this name as the router does."),
+      h("p", { class: "row" }, choose("Choose its encoding"))];
+  }
+  const text = linesOf(`${routeros.join("\n")}\n`, `Lines for ${name}`);
+  return [h("p", {}, "On RouterOS, paste these lines into a terminal:"), text,
+    h("p", { class: "row" }, copyButton(text),
+      /[^ -~]/.test(name) && choose("Change the encoding"),
+      h("small", {}, "These lines have not run on a real router."))];
+}
+
 /** @type {(list: List, at: number) => HTMLElement} */
 function listCard(list, at) {
-  const text = linesOf(list.routeros, `Lines for ${list.name}`);
   return h("section", { class: "card stack" },
     h("div", { class: "with-acts" }, h("div", {}, h("h2", {}, verbatim(list.name)), ruleOf(list)),
       mayChange("admin") && button("Remove", () => act(() => removeList(list.name)))),
@@ -107,8 +132,7 @@ function listCard(list, at) {
     h("details", { open: list.routers.some((fetch) => fetch.fetched_ms_ago === null) },
       h("summary", { id: `connect-${list.dns_name}` }, "Connect a router to it"),
       h("div", { class: "stack" },
-        h("p", {}, "On RouterOS, paste these lines into a terminal:"), text,
-        h("p", { class: "row" }, copyButton(text)),
+        linesFor(list),
         h("p", {}, "On OPNsense or pfSense, add an alias of the type Host, and enter ",
           h("code", {}, list.dns_name), " as its host."),
         h("small", {}, "Keep this name from guests: with it, they can look up the members."))));

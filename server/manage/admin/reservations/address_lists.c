@@ -8,8 +8,10 @@
 #include "server/config/values.h"
 #include "server/import/rsc_script.h"
 #include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/reservations/router_charset.h"
 #include "server/manage/admin/status/status.h"
 #include "server/services/dns/answer/nameserver.h"
+#include "server/services/json/member.h"
 #include "server/services/json/object.h"
 #include "storage/lease6/rules.h"
 #include "storage/settings/network6.h"
@@ -137,19 +139,6 @@ static struct copy copy_members(struct call *call, const struct admin_sources *s
     return c;
 }
 
-static json_t *routeros_json(struct bytes name, const char *dns_name)
-{
-    AUTO_FREE char *text = nullptr;
-    size_t n = 0;
-    FILE *to = open_memstream(&text, &n);
-
-    if (to == nullptr) {
-        return nullptr;
-    }
-    rsc_script_follow_list(to, name, dns_name);
-    return fclose(to) == 0 ? json_string(text) : nullptr;
-}
-
 static json_t *fetches_json(const struct lists *l, const struct address_lists *all, unsigned list)
 {
     json_t *routers = json_array();
@@ -182,7 +171,6 @@ static json_t *list_json(const struct lists *l, const struct address_lists *all,
         list->tag.n == 0 ? J_NULL("tag") : J_BYTES("tag", list->tag),
         J_VALUE("networks", networks),
         J_TEXT("dns_name", dns_name),
-        J_VALUE("routeros", routeros_json(list->name, dns_name)),
         J_VALUE("routers", fetches_json(l, all, i)),
         J_BOOL("is_too_long", lists_is_too_long(l, i)));
 }
@@ -265,12 +253,39 @@ static void add_members(json_t *list, const struct copy *c)
     (void)json_object_set_new(list, "members", members);
 }
 
+static bool is_ascii(struct bytes text)
+{
+    FOREACH(c, text.at, text.n) {
+        if (*c >= 0x80) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A name beyond ASCII gets no commands without an encoding: the router would fill another list than
+ * the one that its rules use. */
+static void add_commands(json_t *list, struct rsc_charset *charset)
+{
+    const struct bytes name = bytes_of_text(member_text(list, "name"));
+    AUTO_FREE uint8_t *buffer = nullptr;
+    const struct bytes theirs = rsc_charset_encode(charset, name, &buffer);
+
+    (void)json_object_set_new(
+        list,
+        "routeros",
+        charset->name == nullptr && !is_ascii(name)
+            ? json_null()
+            : rsc_script_follow_list(theirs, member_text(list, "dns_name")));
+}
+
 void api_list_address_lists(const struct http_request *request, struct http_answer *answer)
 {
     static const struct call_task task = { read_lists, nullptr };
     struct reading q = { .limit = INT32_MAX };
+    struct rsc_charset charset;
 
-    if (!read_arguments(request, answer, &q)) {
+    if (!read_arguments(request, answer, &q) || !router_charset_read(request, answer, &charset)) {
         return;
     }
 
@@ -281,8 +296,14 @@ void api_list_address_lists(const struct http_request *request, struct http_answ
 
         for (size_t i = 0; i < json_array_size(call->json); i++) {
             add_members(json_array_get(call->json, i), &found->of[i]);
+            add_commands(json_array_get(call->json, i), &charset);
         }
-        http_answer_json(answer, MHD_HTTP_OK, JSON_OBJ(J_VALUE("lists", TAKE(call->json))));
+        http_answer_json(
+            answer,
+            MHD_HTTP_OK,
+            JSON_OBJ(
+                J_VALUE("lists", TAKE(call->json)),
+                J_VALUE("charsets", router_charset_choices(&charset))));
     }
     (void)call_free(call);
 }

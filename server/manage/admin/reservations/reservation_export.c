@@ -2,17 +2,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/array.h"
 #include "server/config/values.h"
 #include "server/import/rsc_script.h"
 #include "server/manage/admin/common/loop_read.h"
-#include "server/manage/admin/reservations/charset_json.h"
 #include "server/manage/admin/reservations/reservation_csv_write.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/manage/admin/reservations/reservation_select.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
+#include "server/manage/admin/reservations/router_charset.h"
 #include "server/services/json/object.h"
 
 /* /v1/reservations:export: lists the reservations without loss, in the form of network.yaml. */
@@ -101,9 +100,50 @@ static void answer_page(
     free(csv);
 }
 
-static void add_static_lease(void *script, const struct reservation_copy *r)
+/* The reservations for a script, which sorts them. */
+struct hosts {
+    struct arena arena;
+    struct rsc_host *at;
+    size_t n, capacity;
+};
+
+static void keep_host(void *data, const struct reservation_copy *r)
 {
-    rsc_script_add(script, &r->single.value, r->network, r->single.is_ipv6_alone);
+    struct hosts *all = data;
+    struct reservation *value = arena_array(&all->arena, 1, sizeof *value);
+    const struct bytes encoded = arena_copy(&all->arena, r->encoded);
+
+    if (all->arena.is_exhausted || reservation_decode(encoded, &all->arena, value) != 0 ||
+        !ARRAY_RESERVE(all->at, all->capacity, all->n + 1)) {
+        all->arena.is_exhausted = true;
+        return;
+    }
+    all->at[all->n++] =
+        (struct rsc_host){ value, arena_copy(&all->arena, r->network), r->single.is_ipv6_alone };
+}
+
+/* Returns false with @answer filled in, or when out of memory. */
+static bool write_script(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct reservation_scan scan,
+    struct rsc_script *script)
+{
+    struct hosts all = {};
+
+    arena_init(&all.arena);
+    scan.visit = keep_host;
+    scan.data = &all;
+
+    const bool is_read =
+        reservations_scan(request, answer, &scan, SIZE_MAX) && !all.arena.is_exhausted;
+
+    if (is_read) {
+        rsc_script_write(script, all.at, all.n);
+    }
+    free(all.at);
+    arena_deinit(&all.arena);
+    return is_read;
 }
 
 /* Gives the struct address_lists in call->input a copy of the lists of the settings. */
@@ -131,42 +171,22 @@ static bool copy_lists(struct call *call, const struct admin_sources *sources)
 
 static const struct call_task copy_lists_task = { copy_lists, nullptr };
 
-/* A reader of the API gets only these, and cannot make the node load any other module of iconv. */
-static bool is_offered(const char *charset)
-{
-    struct charset_candidate all[CHARSET_CANDIDATES_MAX];
-
-    for (unsigned i = charset_choice_all(all); i > 0; i--) {
-        if (strcasecmp(all[i - 1].name, charset) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void ask_for_charset(struct http_answer *answer, const struct rsc_charset *charset)
 {
-    struct charset_candidate list[CHARSET_CANDIDATES_MAX];
-
     http_problem(
         answer,
         MHD_HTTP_UNPROCESSABLE_CONTENT,
         "some texts are not ASCII; name the router's encoding, as in charset=utf-8",
-        JSON_OBJ(J_VALUE("charsets", charset_list_json(list, rsc_charset_list(charset, list)))));
+        JSON_OBJ(J_VALUE("charsets", router_charset_choices(charset))));
 }
 
 /* The script is not paged, because its options are numbered throughout. */
 static void answer_script(
     const struct http_request *request, struct http_answer *answer, struct reservation_scan scan)
 {
-    struct rsc_charset charset = { .name = http_argument(request, "charset") };
+    struct rsc_charset charset;
 
-    if (charset.name != nullptr && !is_offered(charset.name)) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "charset: expected an encoding like utf-8 or windows-1251",
-            nullptr);
+    if (!router_charset_read(request, answer, &charset)) {
         return;
     }
 
@@ -181,17 +201,11 @@ static void answer_script(
     size_t n_text = 0, n_notes = 0;
     struct rsc_script script = { .to = open_memstream(&text, &n_text),
                                  .notes = open_memstream(&notes, &n_notes),
+                                 .lists = call->input,
                                  .charset = &charset };
-    bool is_whole = script.to != nullptr && script.notes != nullptr;
+    bool is_whole = script.to != nullptr && script.notes != nullptr &&
+                    write_script(request, answer, scan, &script);
 
-    if (is_whole) {
-        script.lists = call->input;
-        scan.visit = add_static_lease;
-        scan.data = &script;
-        rsc_script_begin(&script);
-        is_whole = reservations_scan(request, answer, &scan, SIZE_MAX);
-        rsc_script_end(&script);
-    }
     is_whole = script.to != nullptr && fclose(script.to) == 0 && is_whole;
     is_whole = script.notes != nullptr && fclose(script.notes) == 0 && is_whole;
     if (is_whole && charset.n_samples > 0) {

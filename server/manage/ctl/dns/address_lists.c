@@ -1,5 +1,4 @@
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/duration.h"
 #include "base/own.h"
@@ -71,16 +70,21 @@ static void print_members(const json_t *list)
 static void print_list(const json_t *list)
 {
     const json_t *routers = json_object_get(list, "routers");
-    AUTO_FREE char *lines = strdup(member_text(list, "routeros"));
-    char *rest = nullptr;
+    const json_t *commands = json_object_get(list, "routeros");
 
     print_text("", member_text(list, "name"));
     print_rule(list);
     print_text("\n  DNS name  ", member_text(list, "dns_name"));
-    for (const char *one = lines == nullptr ? nullptr : strtok_r(lines, "\n", &rest);
-         one != nullptr;
-         one = strtok_r(nullptr, "\n", &rest)) {
-        print_text("\n  RouterOS  ", one);
+    if (json_is_null(commands)) {
+        (void)fputs(
+            "\n  RouterOS  name the router's encoding for its lines, as in --charset windows-1251",
+            stdout);
+    }
+    for (size_t i = 0; i < json_array_size(commands); i++) {
+        /* escape_text() would double the backslashes of RouterOS's own escapes. */
+        AUTO_FREE char *command = escape_sentence(json_string_value(json_array_get(commands, i)));
+
+        (void)printf("\n  RouterOS  %s", command == nullptr ? "" : command);
     }
     for (size_t i = 0; i < json_array_size(routers); i++) {
         print_router(json_array_get(routers, i));
@@ -91,8 +95,16 @@ static void print_list(const json_t *list)
 
 int ctl_address_lists(const struct ctl_line *line)
 {
+    const char *charset = line->values[CTL_OPTION_CHARSET];
+    char query[64] = "";
+
+    if (charset != nullptr && !url_add_parameter(query, sizeof query, "charset", charset)) {
+        return ctl_fail(CTL_USAGE, "--charset: expected an encoding like utf-8 or windows-1251");
+    }
+
+    const struct node_request request = { .route = REQUEST(list_address_lists), .query = query };
     CLEANUP(node_response_deinit) struct node_response answer = {};
-    const int exit = ctl_call(line, REQUEST(list_address_lists), nullptr, nullptr, &answer);
+    const int exit = ctl_send(line, &request, nullptr, &answer);
 
     if (exit != CTL_DONE) {
         return exit;

@@ -31,13 +31,32 @@ static bool write_csv(FILE *to, const struct stored_reservations *all, bool is_f
     return is_written;
 }
 
-static void write_rsc(
+/* Returns the reservations as a script takes them, or nullptr when out of memory. */
+static struct rsc_host *hosts_of(struct stored_reservations *all)
+{
+    struct rsc_host *hosts = arena_array(&all->arena, all->n + 1, sizeof *hosts);
+
+    for (size_t i = 0; hosts != nullptr && i < all->n; i++) {
+        const struct stored_reservation *s = &all->at[i];
+
+        hosts[i] = (struct rsc_host){
+            .value = s->value,
+            .network = s->network == nullptr ? (struct bytes){} : s->network->name,
+            .is_ipv6_alone = s->subnet == nullptr && !s->value->is_global,
+        };
+    }
+    return hosts;
+}
+
+/* Returns false when out of memory. */
+static bool write_rsc(
     FILE *to,
     FILE *notes,
     const struct ctl_line *line,
-    const struct stored_reservations *all,
+    struct stored_reservations *all,
     struct rsc_charset *charset)
 {
+    struct rsc_host *hosts = hosts_of(all);
     struct rsc_script script = { .to = to,
                                  .notes = notes,
                                  .map = line->map,
@@ -45,29 +64,27 @@ static void write_rsc(
                                  .lists = &all->settings.address_lists,
                                  .charset = charset };
 
-    rsc_script_begin(&script);
-    FOREACH(s, all->at, all->n) {
-        rsc_script_add(
-            &script,
-            s->value,
-            s->network == nullptr ? bytes_of(nullptr, 0) : s->network->name,
-            s->subnet == nullptr && !s->value->is_global);
+    if (hosts != nullptr) {
+        rsc_script_write(&script, hosts, all->n);
     }
-    rsc_script_end(&script);
+    return hosts != nullptr;
 }
 
 /* A trial shows whether the script needs an encoding. */
 static int settle_charset(
-    const struct ctl_line *line, const struct stored_reservations *all, struct rsc_charset *charset)
+    const struct ctl_line *line, struct stored_reservations *all, struct rsc_charset *charset)
 {
     FILE *nowhere = fopencookie(nullptr, "w", (cookie_io_functions_t){});
 
     if (nowhere == nullptr) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
-    write_rsc(nowhere, nowhere, line, all, charset);
+
+    const bool is_written = write_rsc(nowhere, nowhere, line, all, charset);
+
     (void)fclose(nowhere);
-    return import_ask_router_charset(line, charset);
+    return is_written ? import_ask_router_charset(line, charset)
+                      : ctl_fail(CTL_REFUSED, "out of memory");
 }
 
 int ctl_reservation_export(const struct ctl_line *line)
@@ -95,13 +112,11 @@ int ctl_reservation_export(const struct ctl_line *line)
         to = export_open(line, EXPORT_FOR_OWNER);
         exit = to == nullptr ? CTL_REFUSED : exit;
     }
-    if (to != nullptr && !is_csv) {
-        write_rsc(to, stderr, line, &all, &charset);
-        if (line->n_map == 0) {
-            (void)ctl_fail(0, EXPORT_RSC_ADVICE);
-        }
-    } else if (to != nullptr && !write_csv(to, &all, is_for_spreadsheet)) {
+    if (to != nullptr && !(is_csv ? write_csv(to, &all, is_for_spreadsheet)
+                                  : write_rsc(to, stderr, line, &all, &charset))) {
         exit = ctl_fail(CTL_REFUSED, "out of memory");
+    } else if (to != nullptr && !is_csv && line->n_map == 0) {
+        (void)ctl_fail(0, EXPORT_RSC_ADVICE);
     }
     exit = to == nullptr ? exit : export_close(line, to, exit);
     stored_reservations_deinit(&all);

@@ -227,7 +227,7 @@ json_t *router_commands(
                     J_TEXT_IF(
                         "forwarder",
                         settings->address_lists.n_lists > 0 ? ROUTER_LISTS_FORWARDER : nullptr),
-                    J_VALUE("duties", router_lists_commands(set->plan, settings, answers))));
+                    J_VALUE("duties", router_lists_commands(set, settings, answers))));
         }
     }
     return routers;

@@ -5,10 +5,11 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/own.h"
 #include "base/strbuf.h"
 #include "server/config/router_queue.h"
-#include "server/import/export/rsc_out.h"
 #include "server/import/plan/lists.h"
+#include "server/import/rsc_script.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 #include "storage/settings/address_lists.h"
@@ -179,43 +180,33 @@ void router_lists_warn(
 
 /* --- the commands --- */
 
-static json_t *entry_command(
-    const struct plan *p, const struct address_list *list, const char *address, const char *comment)
-{
-    const struct plan_list *old = imported(p, list);
-    AUTO_FREE char *text = nullptr;
-    size_t n = 0;
-    FILE *to = open_memstream(&text, &n);
-
-    if (to == nullptr) {
-        return nullptr;
-    }
-    (void)fputs("/ip firewall address-list add", to);
-    rsc_out_bytes(to, "list", old == nullptr ? list->name : old->theirs);
-    rsc_out_pair(to, "address", address);
-    rsc_out_pair(to, "comment", comment);
-    return fclose(to) == 0 ? json_string(text) : nullptr;
-}
-
 /* A fixed entry comes first, because a router refuses an address that a name has brought. */
 static void add_entries(
-    json_t *commands, const struct plan *p, const struct settings *s, const json_t *answers)
+    json_t *commands, const struct import_set *set, const struct settings *s, const json_t *answers)
 {
     const struct address_lists *all = &s->address_lists;
-    const struct owners owner = find_answer(p, s, member_text(answers, WAY_IN));
+    const struct owners owner = find_answer(set->plan, s, member_text(answers, WAY_IN));
     const bool is_safe = owner.n > 0 && !subnet_pools_contain(owner.subnet, owner.address);
-    char name[ADDRESS_LIST_DNS_NAME_MAX];
+    struct rsc_charset charset = { .name = set->charset };
+    char dns_name[ADDRESS_LIST_DNS_NAME_MAX];
 
     for (unsigned i = 0; i < all->n_lists; i++) {
         const struct address_list *list = &all->lists[i];
+        const struct plan_list *old = imported(set->plan, list);
+        AUTO_FREE uint8_t *buffer = nullptr;
+        const struct bytes name =
+            old != nullptr ? old->theirs : rsc_charset_encode(&charset, list->name, &buffer);
 
         if (is_safe && owner.lists >> i & 1) {
             (void)json_array_append_new(
                 commands,
-                entry_command(p, list, IP4_TEXT(owner.address), "Leasehold: your way in"));
+                rsc_script_fixed_entry(name, IP4_TEXT(owner.address), "Leasehold: your way in"));
         }
-        (void)json_array_append_new(
-            commands, entry_command(p, list, address_list_dns_name(all, list, name), "Leasehold"));
+
+        json_t *entries = rsc_script_follow_list(name, address_list_dns_name(all, list, dns_name));
+
+        (void)json_array_extend(commands, entries);
+        json_decref(entries);
     }
 }
 
@@ -242,7 +233,8 @@ static void add_queues(json_t *commands, const struct plan *p, const struct sett
     json_decref(limited);
 }
 
-json_t *router_lists_commands(const struct plan *p, const struct settings *s, const json_t *answers)
+json_t *router_lists_commands(
+    const struct import_set *set, const struct settings *s, const json_t *answers)
 {
     json_t *commands = json_array();
 
@@ -252,8 +244,8 @@ json_t *router_lists_commands(const struct plan *p, const struct settings *s, co
             json_string(
                 "/ip dns static add type=FWD name=" ADDRESS_LISTS_ZONE
                 " match-subdomain=yes forward-to=leasehold"));
-        add_entries(commands, p, s, answers);
+        add_entries(commands, set, s, answers);
     }
-    add_queues(commands, p, s);
+    add_queues(commands, set->plan, s);
     return commands;
 }

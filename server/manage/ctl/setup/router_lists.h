@@ -25,6 +25,6 @@ void router_lists_warn(
 /* Returns an array with the commands that follow ROUTER_LISTS_FORWARDER, and those of the queues.
  * They go by @s, which a person may have edited. @answers may be nullptr. */
 json_t *router_lists_commands(
-    const struct plan *p, const struct settings *s, const json_t *answers);
+    const struct import_set *set, const struct settings *s, const json_t *answers);
 
 #endif
