@@ -211,6 +211,7 @@ def test_a_terminal_asks(lab, added, tmp_path):
         person.answer("its number")  # there is no default
         person.answer("its number", number)
         person.shows("Which column has the address")
+        person.answer("its number")
         person.answer("its number", "5")
         person.answer("its number", "3")
         person.shows("--columns 'address:Server IP'")

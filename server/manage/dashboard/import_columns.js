@@ -12,7 +12,6 @@ import { field } from "./tell.js";
  * @property {string} title
  * @property {Column[]} columns
  * @property {boolean} optional the file can do without
- * @property {number} [suggestion] the number of the likeliest column
  *
  * @typedef {{ columns: Column[], rivals?: Rivals }} Table
  */
@@ -67,7 +66,7 @@ export function columnFields({ columns, rivals }, before, id = "") {
   });
   // The question comes last, so that its answer wins if a column is chosen twice.
   const asked = rivals ? [{ key: rivals.key, was: -1,
-    select: selectOf(rivals.columns, rivals.optional, rivals.suggestion) }] : [];
+    select: selectOf(rivals.columns, rivals.optional) }] : [];
   return {
     fields: [...asked, ...texts].map(({ key, select }) =>
       field(LABELS[key] ?? key, { name: `column-${key}${id}`, required: true }, select)),

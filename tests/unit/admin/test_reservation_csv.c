@@ -167,7 +167,7 @@ TEST(a_second_mac_address_joins_the_first)
     }
 }
 
-/* Returns the question about @file: the choice for each column, and then the suggestion. */
+/* Returns the question about @file: the choice for each column. */
 static const char *question_of(const char *file, const char *choices)
 {
     static char text[256];
@@ -178,14 +178,10 @@ static const char *question_of(const char *file, const char *choices)
 
     json_t *question = reservation_csv_question(&csv);
     const json_t *columns = json_object_get(question, "columns");
-    const json_t *suggestion = json_object_get(question, "suggestion");
 
     for (size_t i = 0; i < json_array_size(columns); i++) {
         strbuf_printf(
             &out, "%s|", json_string_value(json_object_get(json_array_get(columns, i), "choice")));
-    }
-    if (suggestion != nullptr) {
-        strbuf_printf(&out, "%lld", json_integer_value(suggestion));
     }
     json_decref(question);
     return text;
@@ -196,28 +192,28 @@ TEST(addresses_under_an_unknown_heading_are_a_question_that_one_answer_settles)
     static const struct {
         const char *file, *question, *answer;
     } rows[] = {
-        { "Name,MAC,LAN\npc," MAC ",10.0.0.5",                  "address:LAN|3",                "address:LAN"                       },
+        { "Name,MAC,LAN\npc," MAC ",10.0.0.5",                  "address:LAN|",                 "address:LAN"                       },
         { "Name,MAC,Switch IP\npc," MAC ",10.0.0.5",            "address:Switch IP|",           "address:switch-ip"                 },
-        { "Name,MAC,IP шкафа\npc," MAC ",10.0.0.5",             "address:IP шкафа|3",           "address:3"                         },
+        { "Name,MAC,IP шкафа\npc," MAC ",10.0.0.5",             "address:IP шкафа|",            "address:3"                         },
         { "Name,MAC,iDRAC,eth0\npc," MAC ",10.0.0.9,10.0.0.5",
-         "address:iDRAC|address:eth0|4",                                                        "address:eth0"                      },
+         "address:iDRAC|address:eth0|",                                                         "address:eth0"                      },
         { "Name,MAC,IP,Fixed IP\npc," MAC ",10.0.0.9,10.0.0.5",
          "address:IP|address:Fixed IP|",                                                        "address:Fixed IP"                  },
         { "Name,MAC,IP,Reserved\npc," MAC ",10.0.0.9,10.0.0.5",
-         "address:IP|address:Reserved|3",                                                       "address:4"                         },
+         "address:IP|address:Reserved|",                                                        "address:4"                         },
         { "Name,MAC,IP,Адрес\npc," MAC ",10.0.0.9,10.0.0.5",
-         "address:IP|address:Адрес|3",                                                          "address:Адрес"                     },
+         "address:IP|address:Адрес|",                                                           "address:Адрес"                     },
         { "Name,MAC,IP,IP\npc," MAC ",10.0.0.9,10.0.0.5",       "address:3|address:4|",         "address:4"                         },
-        { "Name;;MAC\npc;10.0.0.5;" MAC,                        "address:2|2",                  "address:2"                         },
-        { "Name;2024;MAC\npc;10.0.0.5;" MAC,                    "address:2|2",                  "address:2"                         },
-        { "Name;a, b;MAC\npc;10.0.0.5;" MAC,                    "address:2|2",                  "address:2"                         },
-        { "Hostname;Host;MAC\npc;10.0.0.5;" MAC,                "address:Host|2",               "address:2"                         },
-        { "Name;IP;Gerät\npc;10.0.0.5;" MAC,                    "hw-address:Gerät|3",           "hw-address:Gerät"                  },
+        { "Name;;MAC\npc;10.0.0.5;" MAC,                        "address:2|",                   "address:2"                         },
+        { "Name;2024;MAC\npc;10.0.0.5;" MAC,                    "address:2|",                   "address:2"                         },
+        { "Name;a, b;MAC\npc;10.0.0.5;" MAC,                    "address:2|",                   "address:2"                         },
+        { "Hostname;Host;MAC\npc;10.0.0.5;" MAC,                "address:Host|",                "address:2"                         },
+        { "Name;IP;Gerät\npc;10.0.0.5;" MAC,                    "hw-address:Gerät|",            "hw-address:Gerät"                  },
         { "Name,IP,MAC,NIC\npc,10.0.0.5," MAC2 "," MAC,
-         "hw-address:MAC|hw-address:NIC|3",                                                     "hw-address:NIC"                    },
+         "hw-address:MAC|hw-address:NIC|",                                                      "hw-address:NIC"                    },
         { "Name,Host,IP,MAC\nx,pc,10.0.0.5," MAC,               "hostname:Name|hostname:Host|", "hostname:Host"                     },
         { "Hosts\na;b;c\nfloor 1\n\npc;10.0.0.5;" MAC,
-         "hw-address:c|3",                                                                      "hw-address:c,address:b,hostname:a" },
+         "hw-address:c|",                                                                       "hw-address:c,address:b,hostname:a" },
         { MAC ",10.0.0.5,10.0.0.1,pc",                          "address:2|address:3|",         "address:2"                         },
         { MAC "\t10.0.0.5\tpc\t12h",                            "hostname:3|hostname:4|",       "hostname:3"                        },
     };
@@ -232,12 +228,12 @@ TEST(addresses_under_an_unknown_heading_are_a_question_that_one_answer_settles)
 TEST(one_address_anywhere_in_a_column_is_enough)
 {
     assert_string_equal(
-        question_of("name,mac,x\n," MAC ",dhcp\n," MAC2 ",10.0.0.500", nullptr), "address:x|3");
+        question_of("name,mac,x\n," MAC ",dhcp\n," MAC2 ",10.0.0.500", nullptr), "address:x|");
     assert_string_equal(
-        question_of("name,mac,x\n," MAC ",fixed (10.0.0.5)", nullptr), "address:x|3");
-    assert_string_equal(question_of("name,mac,x\n," MAC ",192168100200", nullptr), "address:x|3");
-    assert_string_equal(question_of("ip,x\n10.0.0.5,02000000000a", nullptr), "hw-address:x|2");
-    assert_string_equal(question_of("ip,mac,x\n," MAC ",2001:db8::5", nullptr), "address6:x|3");
+        question_of("name,mac,x\n," MAC ",fixed (10.0.0.5)", nullptr), "address:x|");
+    assert_string_equal(question_of("name,mac,x\n," MAC ",192168100200", nullptr), "address:x|");
+    assert_string_equal(question_of("ip,x\n10.0.0.5,02000000000a", nullptr), "hw-address:x|");
+    assert_string_equal(question_of("ip,mac,x\n," MAC ",2001:db8::5", nullptr), "address6:x|");
     assert_string_equal(question_of("mac,notes\n" MAC ",was 10.0.0.5", nullptr), "address:notes|");
     assert_string_equal(question_of("ip,mac,notes\n," MAC ",was 10.0.0.5 ::5", nullptr), "");
     assert_string_equal(

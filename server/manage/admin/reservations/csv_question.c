@@ -59,27 +59,6 @@ static bool may_be_none(const struct reservation_csv *csv)
            !csv_column_named(csv->asked)->names_client;
 }
 
-/* Returns the number of the column to propose, or 0 if none stands out. A known heading outranks an
- * unknown one, and one like "BMC IP" or "Notes" is never proposed. */
-static unsigned suggestion_of(const struct reservation_csv *csv)
-{
-    unsigned best = 0, number = 0;
-
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        const struct reservation_csv_column *c = &csv->columns[i];
-        const bool is_known = c->is != nullptr && strcmp(c->is->key, csv->asked) == 0;
-        const bool is_unlikely = c->heading == CSV_HEADING_OF_OTHERS ||
-                                 (c->is != nullptr && c->is->kind == CELL_COMMENT);
-        const unsigned rank = is_known ? 2 : !is_unlikely;
-
-        if (csv_column_could_be(csv, i, csv->asked) && rank > 0 && rank >= best) {
-            number = rank > best ? i + 1 : 0;
-            best = rank;
-        }
-    }
-    return number;
-}
-
 /* Returns the item of `columns` that chooses column @i. A heading still does so after the columns
  * of the file have moved. */
 static json_t *choice_of(const struct reservation_csv *csv, unsigned i)
@@ -102,7 +81,6 @@ json_t *reservation_csv_question(const struct reservation_csv *csv)
     }
 
     struct bytes examples[CSV_CELLS_MAX];
-    const unsigned suggestion = suggestion_of(csv);
     json_t *list = json_array();
 
     find_examples(csv, examples);
@@ -118,8 +96,7 @@ json_t *reservation_csv_question(const struct reservation_csv *csv)
         J_TEXT("key", csv->asked),
         J_VALUE("title", json_sprintf("Which column has the %s?", words_of(csv->asked))),
         J_VALUE("columns", list),
-        J_BOOL("optional", may_be_none(csv)),
-        J_VALUE_IF("suggestion", suggestion == 0 ? nullptr : json_integer(suggestion)));
+        J_BOOL("optional", may_be_none(csv)));
 }
 
 json_t *csv_question_text(const struct reservation_csv *csv)

@@ -135,8 +135,7 @@ static json_t *answers_to(const json_t *question)
     return answers;
 }
 
-static void print_answer(
-    const struct ctl_line *line, const json_t *answer, const char *before, bool is_suggested)
+static void print_answer(const struct ctl_line *line, const json_t *answer, const char *before)
 {
     const char *heading = member_text(answer, "heading");
     const char *example = member_text(answer, "example");
@@ -153,24 +152,19 @@ static void print_answer(
         return;
     }
     say(line,
-        "  --columns '%s%s%s'  # %s%s",
+        "  --columns '%s%s%s'  # %s",
         before,
         before[0] == '\0' ? "" : ",",
         member_text(answer, "choice"),
-        text,
-        is_suggested ? " (suggested)" : "");
+        text);
 }
 
 /* Returns the one of @answers that a person has chosen, or nullptr. */
-static const json_t *prompt(const json_t *answers, const json_t *suggestion)
+static const json_t *prompt(const json_t *answers)
 {
-    char suggested[sizeof "-9223372036854775808"] = "";
     char typed[CTL_ANSWER_MAX];
 
-    if (suggestion != nullptr) {
-        (void)snprintf(suggested, sizeof suggested, "%lld", json_integer_value(suggestion));
-    }
-    while (ctl_prompt("its number", suggested, typed)) {
+    while (ctl_prompt("its number", "", typed)) {
         for (size_t i = 0; i < json_array_size(answers); i++) {
             if (member_number(json_array_get(answers, i), "number") == number_of(typed)) {
                 return json_array_get(answers, i);
@@ -183,18 +177,14 @@ static const json_t *prompt(const json_t *answers, const json_t *suggestion)
 static int ask_column(
     const struct ctl_line *line, const char *name, const json_t *question, struct strbuf *columns)
 {
-    const json_t *suggestion = json_object_get(question, "suggestion");
     json_t *answers = answers_to(question);
 
     say(line, "%s: %s", name, member_text(question, "title"));
     for (size_t i = 0; i < json_array_size(answers); i++) {
-        const json_t *answer = json_array_get(answers, i);
-
-        print_answer(
-            line, answer, columns->at, json_equal(json_object_get(answer, "number"), suggestion));
+        print_answer(line, json_array_get(answers, i), columns->at);
     }
 
-    const json_t *chosen = ctl_is_interactive(line) ? prompt(answers, suggestion) : nullptr;
+    const json_t *chosen = ctl_is_interactive(line) ? prompt(answers) : nullptr;
 
     if (chosen != nullptr) {
         strbuf_separate(columns, ",");
