@@ -76,12 +76,13 @@ def all_of(client):
     return [*client.addresses, client.prefix]
 
 
-def test_the_list_has_ipv6_only_for_who_asks(lab):
-    assert leased(ask(lab, "leases")["leases"]) == [lab.nas.address4]
-    assert "family" not in ask(lab, "leases")["leases"][0]
+def test_the_list_has_both_families_unless_it_is_asked_for_one(lab):
+    assert leased(ask(lab, "leases?family=4")["leases"]) == [lab.nas.address4]
+    assert ask(lab, "leases")["columns"] == ask(lab, "leases?family=all")["columns"]
+    assert "duid" not in ask(lab, f"leases?address={lab.nas.address4}")["columns"]
     six = leased(ask(lab, "leases?family=6")["leases"])
     assert sorted(six) == sorted(all_of(lab.nas) + all_of(lab.router))
-    assert leased(ask(lab, "leases?family=all")["leases"]) == [lab.nas.address4, *six]
+    assert leased(ask(lab, "leases")["leases"]) == [lab.nas.address4, *six]
     assert sorted(leased(ask(lab, f"leases?duid={lab.router.duid.hex(':')}")["leases"])) == sorted(all_of(lab.router))
     assert leased(ask(lab, f"leases?address={lab.nas.prefix.replace('/56', '5')}")["leases"]) == [lab.nas.prefix]
     ask(lab, "leases?family=5", 400)

@@ -3,14 +3,16 @@ import json
 import pathlib
 import re
 import subprocess
+from urllib.parse import quote
 
 import pytest
 from browser import Browser
 from conftest import ask_for_text, no_crash, offline_ca_lab
 from https import ask as ask_over_https
 from https import offer
+from lab import wait_for
 from openapi import check
-from rawclient import ACK, RawClient
+from rawclient import ACK, OFFER, RawClient
 from reservation_page import obtain4, octets
 
 SETTINGS = """\
@@ -186,27 +188,48 @@ def test_revoked_leases_are_not_renewed_and_the_others_are(lab):
     assert not renews(DESK) and renews(SCOPE)
 
 
-def test_a_confirmation_spares_the_leases_that_have_begun_since_the_dry_run(lab):
+@pytest.mark.parametrize("act, body", [("revoke", {}), ("release", {"force": True})])
+def test_a_confirmation_ends_only_the_leases_that_were_shown(lab, act, body):
     def lease(n, name):
         ask(lab, "leases:import", "POST", {"leases": [
             {"address": f"10.40.203.{n}", "hw_address": f"02:00:00:0a:00:0{n}", "hostname": name, "expires_at_ms": None}]})
 
-    def confirm(act, names, status=200):
-        return ask(lab, f"leases:{act}?hostname={names}", "POST", bodies[act], status, **{"If-Match": f'"{etags[act]}"'})
-    for n, name in enumerate(("busy-gone", "busy-shown", "busy-shown-too", "busier", "busier-too"), 1):
+    def confirm(etag, status=200):
+        return ask(lab, f"leases:{act}?hostname=bus*", "POST", body, status, **{"If-Match": f'"{etag}"'})
+    for n, name in enumerate(("busy-gone", "busy-shown", "busy-shown-too", "busier"), 1):
         lease(n, name)
-    lease(6, "busy-last")
-    bodies = {"revoke": {}, "release": {"force": True}}
-    etags = {act: ask(lab, f"leases:{act}?hostname=busy-*&dry-run=yes", "POST", body)["etag"] for act, body in bodies.items()}
+    etag = ask(lab, f"leases:{act}?hostname=busy-*&dry-run=yes", "POST", body)["etag"]
     run(lab, "lease release 10.40.203.1 --force")
-    lease(7, "busy-new")
-    lease(8, "busy-newer")
-    confirm("release", "busy-*", 412)
-    confirm("revoke", "bus*", 412)
-    assert confirm("revoke", "busy-*")["changed"] == 3
-    left = listed(lab, "lease list", "hostname", "hostname=bus*", "state=bound")
-    assert left == ["busier", "busier-too", "busy-new", "busy-newer"]
+    lease(6, "busy-new")
+    lease(7, "busy-newer")
+    confirm(etag + 2, 412)
+    assert confirm(etag)["changed"] == 2
+    assert listed(lab, "lease list", "hostname", "hostname=bus*", "state=bound") == ["busier", "busy-new", "busy-newer"]
     run(lab, "lease release --force --yes", "hostname=bus*")
+
+
+def test_a_client_is_in_each_network_where_it_has_something_and_its_notes_count_only_there(lab):
+    laptop, roamer = "02:00:00:0b:00:01", "02:00:00:0b:00:02"
+    ask(lab, "reservations", "POST", {"hw-address": laptop, "address": "10.40.8.1", "tags": ["away"], "comment": "Гость"})
+    ask(lab, "reservations", "POST", {"hw-address": roamer, "tags": ["away"], "comment": "Гость"})
+    for mac, name in (laptop, "laptop"), (roamer, "roamer"):
+        obtain4(lab, mac, name)
+    for command, column in ("lease list", "hostname"), ("names list", "name"), ("events --type bound", "hostname"):
+        assert listed(lab, command, column, "tag=away") == ["roamer"], command
+    assert listed(lab, "client list", "name", "tag=away") == ["laptop", "roamer"]
+    assert listed(lab, "client list", "name", "tag=away", "network=lan") == ["roamer"]
+    for note in "tag=away", f"search={quote('гость')}":
+        assert [row["hostname"] for row in ask(lab, f"leases?{note}")["leases"]] == ["roamer"]
+        assert [row["name"] for row in ask(lab, f"machines:revoke?{note}&dry-run=yes", "POST")["sample"]] == ["roamer"]
+    own = f"hw-address={laptop}&network"
+    assert [ask(lab, f"machines?{own}={network}")["counts"]["static"] for network in ("lan", "vlan40")] == [0, 1]
+    assert ask(lab, f"machines:unreserve?{own}=lan", "POST")["changed"] == 0
+    assert ask(lab, f"machines:unreserve?{own}=vlan40", "POST")["changed"] == 1
+    assert ask(lab, f"machines?{own}=vlan40")["total"] == 0
+    ask(lab, "leases:import", "POST", {"leases": [{"address": "10.40.203.9", "hw_address": laptop, "expires_at_ms": None}]})
+    assert [ask(lab, f"machines:revoke?{own}={network}&dry-run=yes", "POST")["selected"] for network in ("lan", "vlan40")] == [1, 1]
+    run(lab, "reservation remove --yes", "tag=away")
+    run(lab, "lease release --force --yes", "hw-address=02:00:00:0b:*")
 
 
 def test_a_limited_token_changes_nothing_if_a_late_batch_is_of_another_network(lab):
@@ -235,9 +258,9 @@ def test_the_page_changes_all_clients_of_a_network_and_nothing_in_another(lab, t
         page.sees("Only those with the tag lab2", "1 to 1 of 1 client")
         page.go("networks/lan")
         page.click("Its clients")
-        page.sees("Only those in lan", "1 to 11 of 11 clients")
+        page.sees("Only those in lan", "1 to 12 of 12 clients")
         page.looks_right("select-network")
-        page.click("Change all 11")
+        page.click("Change all 12")
         page.looks_right("select-acts")
         page.click("Remove their reservations")
         page.sees("Remove 10 reservations", "and 5 more")
@@ -252,11 +275,33 @@ def test_the_page_changes_all_clients_of_a_network_and_nothing_in_another(lab, t
         page.click("Undo")
         page.sees("Undone")
         assert listed(lab, "reservation list", "id") == before
-        page.click("Change all 11")
+        page.click("Change all 12")
         page.click("Free their addresses")
         page.sees("This cannot be undone.")
         page.looks_right("select-free")
+        obtain4(lab, "02:00:00:0c:00:01", "latecomer")
         page.field("These clients are gone").click()
         page.click("End")
         page.sees("Ended")
-        assert "bound" not in listed(lab, "lease list", "state")
+        assert listed(lab, "lease list", "hostname", "state=bound") == ["latecomer"]
+
+
+def test_a_tag_accepts_another_server_only_where_its_reservation_counts(lab):
+    card, server = "02:00:00:0d:00:01", "10.40.9.9"
+    other = RawClient(lab, lab.desk, mac=octets("02:00:00:0d:00:02"))
+
+    def accepted_by():
+        def seen():
+            other.new_transaction()
+            for kind in OFFER, ACK:
+                other.answer(kind, "10.40.9.50", server)
+            return lab.node.status()["rogue_servers"]
+        return wait_for(seen)[0]["accepted_by"]
+    ask(lab, "reservations", "POST", {"hw-address": card, "address": server, "tags": ["dhcp-server"]})
+    assert accepted_by() is None
+    here = ask(lab, "reservations", "POST", {"hw-address": card, "subnet": "192.168.77.0/24", "tags": ["dhcp-server"]})["id"]
+    assert wait_for(accepted_by) == here
+    ask(lab, f"reservations/{here}", "DELETE")
+    everywhere = ask(lab, "reservations", "POST", {"hw-address": card, "tags": ["dhcp-server"]})["id"]
+    assert wait_for(lambda: accepted_by() == everywhere)
+    other.close()

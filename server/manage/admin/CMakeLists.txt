@@ -58,6 +58,7 @@ add_library(admin STATIC
   acts/act.c
   acts/end_leases.c
   acts/remove_rows.c
+  acts/shown.c
   cluster/account_keeper.c
   cluster/accounts.c
   cluster/backup_passphrase.c

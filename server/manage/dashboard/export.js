@@ -5,7 +5,6 @@ import { download, save } from "./csv.js";
 import { at, button, h } from "./dom.js";
 import { askForCharset } from "./router_charset.js";
 import { forSpreadsheet } from "./spreadsheet.js";
-import { state } from "./state.js";
 import { act, explain } from "./tell.js";
 
 /** @returns {Promise<{told: string}>} */
@@ -59,8 +58,7 @@ function choice(label, purpose, work) {
  */
 export function askToExport(filter) {
   const { search, network, tag } = filter;
-  const leases = { ...search && { search }, ...network && { network }, ...tag && { tag },
-    ...state.status.ipv6 && { family: "all" } };
+  const leases = { ...search && { search }, ...network && { network }, ...tag && { tag } };
   const which = search || network || tag ? " that this selection finds" : "";
   explain("Export a file",
     choice("This list", "A row for each of its clients.", () => save("machines", filter)),

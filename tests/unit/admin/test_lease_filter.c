@@ -131,11 +131,10 @@ TEST(each_list_has_its_own_keys)
     assert_int_equal(w.n, 0);
 }
 
-TEST(a_pattern_matches_as_in_a_shell)
+TEST(a_star_matches_as_in_a_shell)
 {
-    static const char *const patterns[] = { "*",     "a*",     "*a",  "*a*b",  "a?b",   "?",
-                                            "**a**", "ab",     "*ab", "*a?b*", "[ab]*", "",
-                                            "a*a",   "*aab*b", "a[",  "*?" };
+    static const char *const patterns[] = { "*",  "a*",  "*a", "*a*b", "**a**",
+                                            "ab", "*ab", "",   "a*a",  "*aab*b" };
     static const char *const texts[] = { "",     "a",    "b",  "ab", "aab",      "aaab",
                                          "abab", "aabb", "ba", "a[", "xaabaabxb" };
 
@@ -146,6 +145,16 @@ TEST(a_pattern_matches_as_in_a_shell)
                 fnmatch(patterns[i], texts[k], FNM_NOESCAPE) == 0);
         }
     }
+}
+
+TEST(brackets_and_question_marks_stand_for_themselves)
+{
+    assert_true(meets(WHERE_RESERVATIONS, "comment", "[old]*", "[old] printer"));
+    assert_false(meets(WHERE_RESERVATIONS, "comment", "[old]*", "door lock"));
+    assert_false(meets(WHERE_RESERVATIONS, "comment", "room [12]", "room 1"));
+    assert_true(meets(WHERE_RESERVATIONS, "comment", "*gone?", "is it gone?"));
+    assert_false(meets(WHERE_RESERVATIONS, "comment", "pc?", "pc1"));
+    assert_false(meets(WHERE_LEASES, "circuit-id", "eth?*", "eth0"));
 }
 
 TEST(conditions_beyond_the_capacity_are_refused)
@@ -195,28 +204,4 @@ TEST(the_longest_page_grows_with_the_leases)
     assert_int_equal(lease_filter_limit(&f, 100000), 10000);
     assert_int_equal(lease_filter_limit(&f, 1000000), 62500);
     assert_int_equal(lease_filter_limit(&f, 4000000), 100000);
-}
-
-TEST(the_family_is_ipv4_unless_a_key_or_a_value_tells_another)
-{
-    static const struct {
-        const char *key, *value;
-        unsigned families;
-    } rows[] = {
-        { "hostname", "nas",         LEASE_IPV4              },
-        { "address",  "10.0.*",      LEASE_IPV4              },
-        { "address",  "2001:DB8::1", LEASE_IPV6              },
-        { "address",  "2001:db8:*",  LEASE_IPV6              },
-        { "duid",     "00:03:00:01", LEASE_IPV6              },
-        { "sort",     "-iaid",       LEASE_IPV6              },
-        { "family",   "6",           LEASE_IPV6              },
-        { "family",   "all",         LEASE_IPV4 | LEASE_IPV6 },
-    };
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
-        struct lease_filter f = {};
-
-        assert_true(lease_filter_set(&f, rows[i].key, rows[i].value, error));
-        assert_int_equal(lease_filter_families(&f), rows[i].families);
-    }
 }

@@ -1,11 +1,11 @@
 #include "server/manage/admin/acts/act.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
 #include "base/hash.h"
+#include "server/manage/admin/acts/shown.h"
 #include "server/manage/admin/common/undo.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
@@ -51,54 +51,11 @@ static int compare_rows(const void *a, const void *b)
     return order != 0 ? order : bytes_compare(one->key, other->key);
 }
 
-/*
- * On a busy site, leases begin and end between a dry run and its confirmation. So their etag has
- * their number, and the lower bits of a time: those that begin after it were not shown. An older
- * lease can still take the place of one that has left the selection. So a release by force, which
- * frees addresses that may be in use, has the exact etag.
- */
-constexpr int COUNT_BITS = 17;
-constexpr int TIME_BITS = 36;
-constexpr int IN_FLIGHT_MS = 60000;
-constexpr int ETAG_LIFE_MS = 24 * 3600 * 1000;
-
-static_assert(ACT_LEASES_MAX < 1 << COUNT_BITS, "the etag has the number of leases");
-
-static uint64_t low_bits(uint64_t value, unsigned n)
+static uint64_t hash_of(const struct act_row *r)
 {
-    return value & ((UINT64_C(1) << n) - 1);
-}
+    const struct bytes address = bytes_of_text(r->shown.address == nullptr ? "" : r->shown.address);
 
-/* The present would not do as that time, because this node may have yet to see the last leases. */
-static uint64_t etag_of_leases(const struct act *act)
-{
-    struct instant newest = instant_add_ms(act->now, -IN_FLIGHT_MS);
-
-    for (size_t i = 0; i < act->n; i++) {
-        newest = instant_max(newest, act->rows[i].started_at);
-    }
-    return low_bits((uint64_t)newest.ms, TIME_BITS) << COUNT_BITS | act->n;
-}
-
-/* Leaves out the leases that are newer than the dry run with the etag @seen. Returns false if more
- * remain than it has counted, or if @seen is from no recent one. */
-static bool keep_shown_leases(struct act *act, uint64_t seen)
-{
-    /* The clock of this node may be behind that of the other. */
-    const struct instant end = instant_add_ms(act->now, IN_FLIGHT_MS);
-    const int64_t age_ms = (int64_t)low_bits((uint64_t)end.ms - (seen >> COUNT_BITS), TIME_BITS);
-    size_t n = 0;
-
-    if (act->n > 0 && age_ms > ETAG_LIFE_MS) {
-        return false;
-    }
-    for (size_t i = 0; i < act->n; i++) {
-        if (act->rows[i].started_at.ms <= end.ms - age_ms) {
-            act->rows[n++] = act->rows[i];
-        }
-    }
-    act->n = n;
-    return n <= low_bits(seen, COUNT_BITS);
+    return hash64(address, hash64(r->key, r->id ^ r->version << 32));
 }
 
 /* Returns a number that stands for the rows, and that JavaScript can hold. It is never 0. */
@@ -106,16 +63,40 @@ static uint64_t etag_of(const struct act *act)
 {
     uint64_t sum = 0;
 
-    if (act->spares_newer) {
-        return etag_of_leases(act);
-    }
     FOREACH(r, act->rows, act->n) {
-        const struct bytes address =
-            bytes_of_text(r->shown.address == nullptr ? "" : r->shown.address);
-
-        sum += hash64(address, hash64(r->key, r->id ^ r->version << 32));
+        sum += hash_of(r);
     }
     return sum >> 12 | 1;
+}
+
+static void remember_rows(const struct act *act)
+{
+    uint64_t *hashes = calloc(act->n + 1, sizeof *hashes);
+
+    for (size_t i = 0; hashes != nullptr && i < act->n; i++) {
+        hashes[i] = hash_of(&act->rows[i]);
+    }
+    shown_remember(etag_of(act), hashes, act->n);
+}
+
+/* Leaves out the rows that the dry run with the etag @seen has not shown. Returns false if this
+ * node does not remember that. */
+static bool keep_shown_rows(struct act *act, uint64_t seen)
+{
+    struct shown shown;
+    size_t n = 0;
+
+    if (!shown_recall(seen, &shown)) {
+        return false;
+    }
+    FOREACH(r, act->rows, act->n) {
+        if (shown_has(&shown, hash_of(r))) {
+            act->rows[n++] = *r;
+        }
+    }
+    act->n = n;
+    free(shown.hashes);
+    return true;
 }
 
 static json_t *text_json(const char *text)
@@ -236,8 +217,8 @@ static bool is_meant(struct act *act, bool is_dry_run)
             nullptr);
         return false;
     }
-    if (seen != UINT64_MAX &&
-        !(act->spares_newer ? keep_shown_leases(act, seen) : seen == etag_of(act))) {
+    if (seen != UINT64_MAX && seen != etag_of(act) &&
+        !(act->spares_newer && keep_shown_rows(act, seen))) {
         http_problem(
             act->answer,
             MHD_HTTP_PRECONDITION_FAILED,
@@ -256,6 +237,9 @@ static void answer_sorted(struct act *act)
     if (!handler_read_flag(act->request, act->answer, "dry-run", &is_dry_run) ||
         !is_meant(act, is_dry_run) || !run_all(act, nullptr)) {
         return;
+    }
+    if (is_dry_run && act->spares_newer) {
+        remember_rows(act);
     }
 
     json_t *result = JSON_OBJ(

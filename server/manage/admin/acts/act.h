@@ -17,9 +17,8 @@ constexpr int ACT_BATCH = 128;
 struct act_row {
     struct lease_address address; /* all zero if it has none */
     struct bytes key;             /* of a lease's client, or what a block is of */
-    uint64_t id, version;         /* of a reservation; or the kind and version of a block */
-    struct instant started_at;    /* of a lease */
-    bool is_in_settings;          /* all of these are one batch, and so one new version */
+    uint64_t id, version; /* of a reservation; a block's kind and version; a lease's start */
+    bool is_in_settings;  /* all of these are one batch, and so one new version */
 
     struct act_texts { /* for people; each may be nullptr */
         const char *address, *client, *name, *network;
@@ -40,12 +39,11 @@ struct act {
     /* Makes one batch. Returns the response to that change, or nullptr with the answer filled
      * in. */
     json_t *(*run)(const struct act *act, struct act_batch *batch);
-    const void *data;   /* for run() */
-    size_t max;         /* of the rows */
-    bool is_narrowed;   /* the request has a condition */
-    const char *note;   /* on the selection, or nullptr */
-    bool spares_newer;  /* leases that have begun since the dry run do not make it fail */
-    struct instant now; /* cluster time of the selection, if it has a lease */
+    const void *data;  /* for run() */
+    size_t max;        /* of the rows */
+    bool is_narrowed;  /* the request has a condition */
+    const char *note;  /* on the selection, or nullptr */
+    bool spares_newer; /* rows that came or went since the dry run do not make it fail */
 
     struct act_row *rows;
     size_t n, capacity;

@@ -130,12 +130,11 @@ static void add_lease(void *data, const struct found_lease *found, struct instan
         lease_address_format(&found->address, address), texts[0], texts[1], texts[2]
     };
 
-    act->now = now;
     act_add(
         act,
         (struct act_row){ .address = found->address,
                           .key = l->client_key,
-                          .started_at = l->started_at,
+                          .id = (uint64_t)l->started_at.ms,
                           .shown = shown });
 }
 
@@ -152,10 +151,10 @@ static void end_leases(
         .run = run,
         .data = &ending,
         .max = ACT_LEASES_MAX,
-        .spares_newer = !ending.is_forced,
+        .spares_newer = true,
     };
     const struct machine_visitor visitor = { .lease = add_lease, .data = &act };
-    struct lease_filter filter = { .families = LEASE_IPV4 | LEASE_IPV6 };
+    struct lease_filter filter = {};
 
     arena_init(&act.arena);
     if (is_of_clients) {

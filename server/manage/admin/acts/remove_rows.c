@@ -225,21 +225,16 @@ static bool select_rows(struct removal *r, const struct kind *kind, const struct
     return outcome == 0;
 }
 
-/* Notes what the selected clients have. Their reservations in other networks than the selected one
- * stay, so that becomes @ret_where. A block of a client holds everywhere. */
-static bool select_clients(struct removal *r, const struct kind *kind, struct where *ret_where)
+/* Notes what the selected clients have. */
+static bool select_clients(struct removal *r)
 {
     const struct machine_visitor visitor = { .reservation = note_reservation,
                                              .block = note_block,
                                              .data = r };
-    const char *network = http_argument(r->act.request, "network");
-    char error[WHERE_ERROR_MAX];
 
     r->of_clients = json_object();
     return r->of_clients != nullptr &&
-           machines_visit(r->act.request, r->act.answer, &visitor, &r->act.is_narrowed) &&
-           (network == nullptr || kind == &blocks ||
-            where_add(ret_where, kind->list, "network", network, error));
+           machines_visit(r->act.request, r->act.answer, &visitor, &r->act.is_narrowed);
 }
 
 static void remove_rows(
@@ -255,8 +250,8 @@ static void remove_rows(
 
     arena_init(&r.act.arena);
 
-    const bool is_read = is_of_clients ? select_clients(&r, kind, &where)
-                                       : where_read(request, answer, kind->list, &where);
+    const bool is_read =
+        is_of_clients ? select_clients(&r) : where_read(request, answer, kind->list, &where);
 
     r.act.is_narrowed |= where.n > 0;
     act_answer(&r.act, is_read && select_rows(&r, kind, &where));

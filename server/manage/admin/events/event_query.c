@@ -98,8 +98,8 @@ static const char audit_log[] =
     "(SELECT sequence FROM event WHERE author IS NOT NULL) CROSS JOIN events USING (sequence)";
 
 static const char *const tests[WHERE_KEY_COUNT] = {
-    [WHERE_TAG] = "hw_address IN " WHERE_TAGGED " OR coalesce(duid, client_id) IN " WHERE_TAGGED
-                  " OR address IN " WHERE_TAGGED,
+    [WHERE_TAG] = WHERE_TAGGED("hw_address") " OR " WHERE_TAGGED(
+        "coalesce(duid, client_id)") " OR " WHERE_TAGGED("address"),
     [WHERE_ADDRESS] =
         "meets(#, address, iif(prefix_length < 128, address || '/' || prefix_length, NULL))",
 };

@@ -135,25 +135,6 @@ bool lease_filter_set(
     return where_add(&f->where, WHERE_LEASES, key, value, error);
 }
 
-static bool is_about_v6(const struct where_condition *c)
-{
-    const bool is_address = c->key == WHERE_ADDRESS || c->key == WHERE_RELAY ||
-                            c->key == WHERE_SERVER_ID || c->key == WHERE_SUBNET;
-
-    return is_address ? strchr(c->value, ':') != nullptr
-                      : c->key != WHERE_TAG && !lease_column_is_of(c->column, LEASE_IPV4);
-}
-
-unsigned lease_filter_families(const struct lease_filter *f)
-{
-    bool is_v6 = !lease_column_is_of(f->sort, LEASE_IPV4);
-
-    for (unsigned i = 0; i < f->where.n; i++) {
-        is_v6 = is_v6 || is_about_v6(&f->where.conditions[i]);
-    }
-    return f->families != 0 ? f->families : is_v6 ? LEASE_IPV6 : LEASE_IPV4;
-}
-
 /* Each page scans all leases. With pages of a fixed size, a whole list would take the square of
  * their number; with pages of any size, a small host would lack the memory. */
 unsigned lease_filter_limit(const struct lease_filter *f, uint32_t n_leases)

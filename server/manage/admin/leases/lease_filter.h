@@ -24,7 +24,7 @@ struct lease_filter {
         [LEASE_FILTER_SEARCH_MAX];
     enum lease_column sort;
     bool is_backward, has_after;
-    unsigned families;       /* mask of enum lease_family from `family`; 0: not given */
+    unsigned families;       /* mask of enum lease_family from `family`; 0: both */
     bool is_for_held;        /* excludes leases that have ended */
     uint64_t columns;        /* bit i: the rows have the column i; 0: all, and the vendor */
     unsigned limit;          /* 0: the default */
@@ -39,10 +39,6 @@ struct lease_filter_key {
 
 /* The keys beside those of the selection, terminated by a nullptr name. */
 extern const struct lease_filter_key lease_filter_keys[];
-
-/* Returns the families to search: those given, else IPv6 if a key or value implies it, else
- * IPv4. */
-unsigned lease_filter_families(const struct lease_filter *f);
 
 /* Returns how many rows a page of @f has at most, on a node with @n_leases. */
 unsigned lease_filter_limit(const struct lease_filter *f, uint32_t n_leases);

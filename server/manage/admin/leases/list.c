@@ -32,12 +32,14 @@ static bool has_column(const struct lease_filter *f, unsigned column, unsigned f
            lease_column_is_of((enum lease_column)column, families);
 }
 
-static json_t *names(const struct lease_filter *f)
+/* Without `family`, the columns are those of the rows on all pages. */
+static json_t *names(const struct lease_filter *f, const struct lease_page *page)
 {
+    const unsigned found = page->families != 0 ? page->families : LEASE_IPV4;
     json_t *list = json_array();
 
     for (unsigned i = 0; i < LEASE_COLUMN_COUNT; i++) {
-        if (has_column(f, i, lease_filter_families(f))) {
+        if (has_column(f, i, f->families != 0 ? f->families : found)) {
             (void)json_array_append_new(list, json_string(lease_column_name((enum lease_column)i)));
         }
     }
@@ -94,7 +96,7 @@ static bool put_row(
             put_cell(&w, lease_column_name(c), &cell);
         }
     }
-    if (f->columns == 0 && (found->v6 != nullptr || f->families != 0)) {
+    if (f->columns == 0) {
         row_put_literal(&w, "family", found->v6 == nullptr ? "4" : "6");
     }
     if (f->columns == 0 && oui_find(found->lease.hw_address, registered)) {
@@ -122,7 +124,7 @@ static char *page_text(
     char *text = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
-    json_t *columns = names(&l->filter);
+    json_t *columns = names(&l->filter, page);
 
     if (page->is_truncated) {
         (void)lease_rank_text(page->at[page->n - 1].key, &page->at[page->n - 1].address, next);
@@ -223,8 +225,8 @@ static int read_beside(
 static void beside_deinit(struct lease_beside *beside)
 {
     lease_names_deinit(&beside->names);
-    (void)block_table_free(beside->noted);
-    (void)block_table_free(beside->tagged);
+    noted_clients_deinit(&beside->noted);
+    noted_clients_deinit(&beside->tagged);
 }
 
 void lease_list_answer(

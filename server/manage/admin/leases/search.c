@@ -10,10 +10,10 @@
 /* The state of one search. */
 struct search {
     const struct lease_filter *filter;
-    const struct block_table *noted; /* nullptr if it is empty */
     const struct lease_beside *beside;
     struct search_term term;
     struct instant now;
+    unsigned families; /* of the matches */
 
     lease_visitor *visit; /* instead of a page; or nullptr */
     void *data;
@@ -80,21 +80,16 @@ bool lease_meets(
     return where_meets(c, sent);
 }
 
-static bool is_noted(const struct block_table *noted, const struct found_lease *c)
+static bool is_noted(const struct noted_clients *noted, const struct found_lease *c)
 {
-    const struct lease *l = &c->lease;
-
-    return c->v6 != nullptr
-               ? block_table_of_client6(noted, l->client_key, l->hw_address) != nullptr
-               : block_table_of_client(noted, l->client_key, l->hw_address) != nullptr ||
-                     block_table_of_address(noted, l->address) != nullptr;
+    return noted_clients_have(noted, &c->lease, c->v6 != nullptr, lease_network(c->v6, c->subnet));
 }
 
 static bool meets(
     const struct search *s, const struct where_condition *c, const struct found_lease *of)
 {
     if (c->key == WHERE_TAG) {
-        return is_noted(s->beside->tagged, of);
+        return is_noted(&s->beside->tagged, of);
     }
     return lease_meets(c, &of->lease, of->v6, of->subnet) ||
            ((c->key == WHERE_DNS_NAME || lease_condition_may_be_dns_name(c)) &&
@@ -117,7 +112,7 @@ static bool is_wanted(const struct search *s, const struct found_lease *c)
            (c->v6 == nullptr ? search_term_matches_lease(&s->term, l, c->subnet)
                              : search_term_matches_lease6(&s->term, l, c->v6, c->subnet)) ||
            search_term_is_in(&s->term, bytes_of_text(lease_state_name(l->state))) ||
-           (s->noted != nullptr && is_noted(s->noted, c));
+           is_noted(&s->beside->noted, c);
 }
 
 /* --- sorting --- */
@@ -211,6 +206,7 @@ static uint32_t scan_family(
             s->visit(s->data, &c, s->now);
         }
     }
+    s->families |= n > 0 ? family : 0;
     return n;
 }
 
@@ -220,13 +216,13 @@ static uint32_t scan(struct search *s, const struct lease_cache *cache)
     const struct lease_beside *beside = s->beside;
     uint32_t n = 0;
 
-    s->noted =
-        beside->noted != nullptr && block_table_count(beside->noted) > 0 ? beside->noted : nullptr;
     s->now = lease_cache_time(cache);
     search_term_init(s->filter->search, &s->term);
     s->term.lease_names = s->term.may_be_dns_name && beside->names.n > 0 ? &beside->names : nullptr;
     for (enum lease_family family = LEASE_IPV4; family <= LEASE_IPV6; family++) {
-        n += (lease_filter_families(s->filter) & family) == 0 ? 0 : scan_family(s, cache, family);
+        if (s->filter->families == 0 || (s->filter->families & family) != 0) {
+            n += scan_family(s, cache, family);
+        }
     }
     search_term_deinit(&s->term);
     return n;
@@ -263,6 +259,7 @@ int lease_search(
     }
     arena_init(&s.keys);
     ret_page->n_all = scan(&s, cache);
+    ret_page->families = s.families;
     sort_and_cut(&s, s.limit + 1);
     ret_page->is_truncated = s.n_kept > s.limit;
     ret_page->n = ret_page->is_truncated ? s.limit : s.n_kept;

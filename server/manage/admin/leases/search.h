@@ -4,8 +4,8 @@
 #include "base/arena.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/leases/lease_names.h"
+#include "server/manage/admin/leases/noted_clients.h"
 #include "server/manage/admin/leases/search_term.h"
-#include "storage/settings/block_table.h"
 
 /*
  * Finds one sorted page of the leases that match a filter, in the lease cache.
@@ -32,6 +32,7 @@ struct lease_page {
     unsigned n;
     struct ranked_lease *at; /* sorted */
     uint32_t n_all;          /* matches on all pages */
+    unsigned families;       /* of those, as a mask of enum lease_family */
     bool is_truncated;       /* more pages follow */
     struct arena keys;
 };
@@ -40,11 +41,11 @@ struct lease_page {
 [[nodiscard]] bool lease_find(
     const struct lease_cache *cache, uint32_t slot, struct found_lease *ret_found);
 
-/* What a filter may need besides the leases. noted_clients.h reads the two sets. */
+/* What a filter may need besides the leases. */
 struct lease_beside {
-    struct lease_names names;   /* if it uses `dns_name` */
-    struct block_table *noted;  /* the clients that match its search term too, or nullptr */
-    struct block_table *tagged; /* those that have its tag */
+    struct lease_names names;    /* if it uses `dns_name` */
+    struct noted_clients noted;  /* those that match its search term too */
+    struct noted_clients tagged; /* those that have its tag */
 };
 
 /* Returns whether a lease meets @c, which is on a column that it has by itself. A host name may

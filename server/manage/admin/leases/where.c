@@ -1,6 +1,5 @@
 #include "server/manage/admin/leases/where.h"
 
-#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -169,11 +168,11 @@ static bool write_text(struct where_condition *c, enum form form, const char *va
     if (n >= sizeof c->value) {
         return false;
     }
-    c->is_pattern = strpbrk(value, "*?[") != nullptr;
+    c->is_pattern = strchr(value, '*') != nullptr;
     if (form == FORM_HOST && n > 1 && c->value[n - 1] == '.') {
         c->value[n - 1] = '\0';
     }
-    if ((form == FORM_MAC || form == FORM_HEX) && strchr(value, '[') == nullptr) {
+    if (form == FORM_MAC || form == FORM_HEX) {
         adapt_separators(c, form);
     }
     if (form == FORM_AGENT_ID) {
@@ -277,14 +276,11 @@ bool where_pattern_matches(const char *pattern, const char *text)
     const char *star = nullptr; /* the last `*`; `end` is where its match ends */
     const char *end = text;
 
-    if (strchr(pattern, '[') != nullptr) {
-        return fnmatch(pattern, text, FNM_NOESCAPE) == 0;
-    }
     while (*text != '\0') {
         if (*pattern == '*') {
             star = pattern++;
             end = text;
-        } else if (*pattern == '?' || *pattern == *text) {
+        } else if (*pattern == *text) {
             pattern++;
             text++;
         } else if (star != nullptr) {

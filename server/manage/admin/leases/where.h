@@ -12,8 +12,8 @@
  * A selection of rows: conditions KEY=VALUE that must all hold. http/where.def has the keys.
  *
  * Every list and every act on many rows uses this one parser and this one comparison, also in SQL.
- * So a command that removes rows hits those that the list has shown. `*` is a wildcard, and a value
- * without one is validated strictly.
+ * So a command that removes rows hits those that the list has shown. `*` is the only wildcard, and
+ * a value without one is validated strictly.
  */
 constexpr int WHERE_VALUE_MAX = 520; /* fits a client ID in hex */
 constexpr int WHERE_CONDITIONS_MAX = 8;
@@ -81,15 +81,25 @@ void where_write_sql(
 /* Returns the `test` of struct query_limits. It borrows @w. */
 struct query_test where_test(const struct where *w);
 
-/* For the test of WHERE_TAG: what identifies the clients whose reservations have the tag. The
- * address stands for the client of a reservation by switch port. */
-#define WHERE_TAGGED                                                                        \
-    "(SELECT i.value FROM reservations AS r CROSS JOIN json_each(json_array(r.hw_address, " \
-    "r.client_id, r.duid, iif(coalesce(r.hw_address, r.client_id, r.duid) IS NULL, "        \
-    "r.address, NULL))) AS i WHERE meets(#, r.tags))"
+/* SQL for where the row `r` of the view `reservations` counts: in its network, in '*' if it is
+ * global, or in NULL if it has lost its subnet. */
+#define WHERE_PLACE "coalesce(r.network, iif(r.families = 'both' AND r.address IS NULL, '*', NULL))"
 
-/* Matches a shell pattern with `*`, `?` and `[set]`. Only sets use fnmatch(), which is ten times
- * slower. */
+/* What identifies the clients whose reservations have the tag, each alone and with that place. The
+ * address stands for the client of a reservation by switch port. */
+#define WHERE_TAG_BEARERS                                                                        \
+    "(SELECT i.value || p.value FROM reservations AS r CROSS JOIN json_each(json_array("         \
+    "r.hw_address, r.client_id, r.duid, iif(coalesce(r.hw_address, r.client_id, r.duid) IS NULL" \
+    ", r.address, NULL))) AS i CROSS JOIN json_each(json_array('', ' ' || " WHERE_PLACE          \
+    ")) AS p WHERE meets(#, r.tags))"
+
+/* The test of WHERE_TAG for a row whose client is @id, and that has the column `network`. A row
+ * without one, such as a block, concerns all networks. */
+#define WHERE_TAGGED(id)                                                      \
+    "(" id " || coalesce(' ' || network, '') IN " WHERE_TAG_BEARERS " OR " id \
+    " || ' *' IN " WHERE_TAG_BEARERS ")"
+
+/* In @pattern, `*` stands for anything, and every other character for itself. */
 bool where_pattern_matches(const char *pattern, const char *text);
 
 #endif

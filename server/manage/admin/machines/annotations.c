@@ -117,6 +117,10 @@ static void read_reservation(
     annotation->name = keep_text(s, parts[IS_NAME]);
     annotation->comment = keep_text(s, parts[IS_COMMENT]);
     annotation->network = keep_text(s, parts[IS_NETWORK]);
+    annotation->is_elsewhere = s->network != nullptr && annotation->network.n > 0 &&
+                               !scan_selects_network(s, annotation->network);
+    annotation->is_noted =
+        s->term.n > 0 && search_words_are_in(&s->term.words, annotation->comment);
     annotation->port = keep_octets(s, parts[IS_PORT]);
     annotation->duid = keep_octets(s, parts[IS_DUID]);
     annotation->is_named = !ip4_is_any(s->address) && ip4_equal(annotation->address, s->address);
@@ -161,7 +165,8 @@ static bool matches_term(
            (search_term_is_in_name(p, annotation->name) ||
             search_term_is_in(p, annotation->network) || search_term_is_in(p, annotation->port) ||
             search_term_is_in_mac(p, annotation->mac) ||
-            search_words_are_in(&p->words, bytes_of_text(parts[IS_COMMENT])) ||
+            (annotation->kind != ANNOTATION_RESERVATION &&
+             search_words_are_in(&p->words, bytes_of_text(parts[IS_COMMENT]))) ||
             search_term_is_in(p, bytes_of_text(parts[IS_CLIENT])) ||
             search_term_is_in_duid(p, annotation->duid) || search_term_is(p, annotation->client) ||
             search_term_is(p, annotation->port) ||

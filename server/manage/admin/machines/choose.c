@@ -158,7 +158,7 @@ static void sort_and_cut(struct choice *c)
 static bool is_found(const struct scan *s, const struct machine *m)
 {
     return s->query->id != nullptr || s->term.n > 0
-               ? (m->is & MACHINE_FOUND) != 0
+               ? (m->is & (MACHINE_FOUND | MACHINE_NOTED)) != 0
                : machine_seen_ms(m) > 0 || (m->is & (MACHINE_RESERVED | MACHINE_BLOCKED)) != 0;
 }
 
@@ -176,13 +176,14 @@ static bool count(const struct scan *s, struct choice *c, const struct machine *
     return (is & s->query->is) == s->query->is && (is & s->query->is_not) == 0;
 }
 
-/* Returns true if the query names no network, or that of @m. @single is its only lease if it has no
- * record, else nullptr. */
-static bool is_in_network(const struct scan *s, const struct machine *m, const struct lease *single)
+/* Returns true if the query names no network, or one in which the machine @m of @group has
+ * something or was last seen. @single is its only lease if it has no record, else nullptr. */
+static bool is_in_network(
+    const struct scan *s, uint32_t group, const struct machine *m, const struct lease *single)
 {
     struct machine_summary f;
 
-    if (s->network == nullptr) {
+    if (s->network == nullptr || s->is_present[group]) {
         return true;
     }
     if (single != nullptr) {
@@ -190,8 +191,7 @@ static bool is_in_network(const struct scan *s, const struct machine *m, const s
     } else {
         f = scan_summary(s, m);
     }
-    return where_meets_cell(
-        s->network, (struct lease_cell){ .kind = LEASE_CELL_TEXT, .bytes = f.network });
+    return scan_selects_network(s, f.network);
 }
 
 /* Flattened, so that the compiler reads only the fields of a lease that are used. */
@@ -216,7 +216,7 @@ static bool is_in_network(const struct scan *s, const struct machine *m, const s
     } else {
         m = *(const struct machine *)slots_at(&s->machines, ref, sizeof m);
     }
-    if (!is_in_network(s, &m, is_single ? &l : nullptr) || !count(s, c, &m)) {
+    if (!is_in_network(s, group, &m, is_single ? &l : nullptr) || !count(s, c, &m)) {
         return;
     }
     c->total++;

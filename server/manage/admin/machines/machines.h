@@ -28,6 +28,7 @@ enum machine_is {
     MACHINE_LEASED = 1 << 9, /* has an active IPv4 lease */
     MACHINE_LEASED6 = 1 << 10,
     MACHINE_ROUTER = 1 << 11, /* has a delegated prefix, leased or reserved */
+    MACHINE_NOTED = 1 << 12,  /* the comment of a reservation matches the search term */
 };
 
 enum machine_order {
@@ -40,9 +41,10 @@ enum machine_order {
     MACHINES_BY_FIT, /* exact matches of name or address first, then prefix matches */
 };
 
-/* Gets what the machines of a selection have. Each function may be nullptr. */
+/* Gets what the machines of a selection have. If that goes by a network, a tag or a comment, they
+ * get only the leases and reservations where it counts. Each function may be nullptr. */
 struct machine_visitor {
-    lease_visitor *lease; /* only those in the selected network */
+    lease_visitor *lease;
     void (*reservation)(void *data, uint64_t id);
     void (*block)(void *data, struct block_subject subject); /* not those of a prefix */
     void *data;

@@ -336,10 +336,12 @@ static void merge_history(struct scan *s)
     }
 }
 
-static void merge_reservation(struct machine *m, const struct annotation *annotation)
+static void merge_reservation(struct machine *m, struct annotation *annotation)
 {
     struct extra *k = m->extra;
 
+    annotation->sibling = k->reservations;
+    k->reservations = annotation;
     if (k->reserved == nullptr ||
         (ip4_is_any(k->reserved->address) && !ip4_is_any(annotation->address))) {
         k->reserved = annotation;
@@ -349,6 +351,7 @@ static void merge_reservation(struct machine *m, const struct annotation *annota
     m->is |= MACHINE_RESERVED |
              (ip4_is_any(annotation->address) && !annotation->has_v6 ? 0 : MACHINE_STATIC);
     m->is |= annotation->has_prefix ? MACHINE_ROUTER : 0;
+    m->is |= annotation->is_noted ? MACHINE_NOTED : 0;
 }
 
 /* Adds the annotations to their machines. Returns the machine that has the query's address
@@ -357,8 +360,12 @@ static struct machine *merge_annotations(struct scan *s)
 {
     struct machine *owner = nullptr;
 
-    for (const struct annotation *annotation = s->annotations; annotation != nullptr;
+    for (struct annotation *annotation = s->annotations; annotation != nullptr;
          annotation = annotation->next) {
+        if (annotation->is_elsewhere) {
+            continue;
+        }
+
         struct machine *m = scan_machine(s, annotation->identifier);
         struct extra *k = scan_extra(s, m);
 

@@ -22,12 +22,15 @@ enum annotation_kind { ANNOTATION_RESERVATION, ANNOTATION_BLOCK, ANNOTATION_LABE
  * (a name for it). */
 struct annotation {
     struct annotation *next;
+    const struct annotation *sibling; /* the next in `reservations` of struct extra */
     enum annotation_kind kind;
     uint32_t identifier;
     bool is_found;
-    bool is_named;                  /* it reserves the address in the query's `id` */
-    bool has_v6;                    /* it reserves an IPv6 address or prefix */
-    bool has_prefix;                /* it reserves a prefix */
+    bool is_noted, is_tagged; /* a reservation has the query's term in its comment; its tag */
+    bool is_elsewhere; /* a reservation in another network than the query's, which does not count */
+    bool is_named;     /* it reserves the address in the query's `id` */
+    bool has_v6;       /* it reserves an IPv6 address or prefix */
+    bool has_prefix;   /* it reserves a prefix */
     struct bytes mac, client, duid; /* each may be empty */
     struct bytes name;              /* a host name, or the label */
     uint64_t id;                    /* this and the next three: reservations only */
@@ -41,6 +44,7 @@ struct extra {
     const struct refused *refused; /* its last request, if that was refused */
     const struct annotation
         *reserved; /* its main annotation: preferably a reservation with an address */
+    const struct annotation *reservations; /* a list of those that count */
     struct bytes label, comment, given, block_comment;
     json_t *shown; /* its JSON, if it is on the page */
 };
@@ -83,6 +87,7 @@ struct scan {
     const struct where_condition *network; /* of the query, or nullptr */
     uint8_t
         *unmet; /* by group: a bit for each other condition that it fails; nullptr: there is none */
+    bool *is_present; /* by group: it has a reservation or a running lease in `network` */
     bool *is_chosen;  /* by group, if the query has a visitor */
     uint8_t *on_page; /* a bit for each group: faster to scan than `group_refs` */
 };
@@ -153,6 +158,13 @@ static inline json_t *scan_block_id_json(const struct block *b)
     return b == nullptr || b->block_id == 0 ? json_null() : json_integer((json_int_t)b->block_id);
 }
 
+/* Returns whether the query, which must have a condition on the network, selects @network. */
+static inline bool scan_selects_network(const struct scan *s, struct bytes network)
+{
+    return where_meets_cell(
+        s->network, (struct lease_cell){ .kind = LEASE_CELL_TEXT, .bytes = network });
+}
+
 static inline bool scan_is_active(const struct scan *s, const struct lease *l)
 {
     return (l->state == LEASE_BOUND || l->state == LEASE_REVOKED) && l->expires_at.ms > s->now_ms;
@@ -168,8 +180,9 @@ struct machine *scan_find_holder(struct scan *s);
 struct machine *scan_find_holder6(struct scan *s, struct machine *owner);
 struct machine *scan_find_by_identifier(struct scan *s, const char *hex);
 
-/* select.c: scan_select() sets s->unmet, and returns 0, ERR_* or a query_outcome. scan_visit()
- * calls the query's visitor, if it has one, for the machines that scan_choose() has counted. */
+/* select.c: scan_select() sets s->unmet and s->is_present, and returns 0, ERR_* or a query_outcome.
+ * scan_visit() calls the query's visitor, if it has one, for the machines that scan_choose() has
+ * counted. */
 void scan_visit(const struct scan *s);
 [[nodiscard]] int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX]);
 

@@ -8,8 +8,10 @@
 
 /*
  * Applies a selection to the machines. A machine meets a condition if any of its leases,
- * reservations, blocks, labels or refused requests does, so each of its MAC addresses finds it. The
- * network is the one that the list shows, and choose.c compares that.
+ * reservations, blocks, labels or refused requests does, so each of its MAC addresses finds it. It
+ * is in each network where it has a reservation or a running lease, and in the one that the list
+ * shows, which choose.c compares. A reservation counts only in its own network, unless it is
+ * global.
  */
 
 static_assert(WHERE_CONDITIONS_MAX <= 8, "a bit of an octet for each");
@@ -88,16 +90,37 @@ static int test_annotations(const struct test *t, const char *database, char err
     if (r != 0) {
         return r;
     }
-    for (const struct annotation *a = t->scan->annotations; a != nullptr; a = a->next) {
+    for (struct annotation *a = t->scan->annotations; a != nullptr; a = a->next) {
         const struct marks m = { .mac = a->mac, .client = a->client, .duid = a->duid };
 
-        if (a->kind == ANNOTATION_RESERVATION ? reservations_selected(&reserved, a->id) != nullptr
-                                              : marks_meet(t->condition, m)) {
+        if (a->kind == ANNOTATION_RESERVATION
+                ? !a->is_elsewhere && reservations_selected(&reserved, a->id) != nullptr
+                : marks_meet(t->condition, m)) {
             pass(t, a->identifier);
+            a->is_tagged |= t->condition->key == WHERE_TAG;
         }
     }
     free(reserved.at);
     return 0;
+}
+
+/* A machine with a single lease and nothing else is left to choose.c. */
+static void mark_present(struct scan *s)
+{
+    struct found_lease f;
+
+    for (uint32_t i = 0; i < s->client_index->n_rows; i++) {
+        const uint32_t mac = s->client_index->rows[i].mac;
+        const uint32_t group = mac == 0 ? 0 : scan_group(s, mac - 1);
+
+        if (mac != 0 && (s->group_refs[group] & REF_IS_SINGLE) == 0 && !s->is_present[group] &&
+            lease_find(s->cache, i, &f) && scan_is_active(s, &f.lease)) {
+            s->is_present[group] = lease_meets(s->network, &f.lease, f.v6, f.subnet);
+        }
+    }
+    for (const struct annotation *a = s->annotations; a != nullptr; a = a->next) {
+        s->is_present[scan_group(s, a->identifier)] |= a->network.n > 0 && !a->is_elsewhere;
+    }
 }
 
 int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX])
@@ -107,6 +130,13 @@ int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX
 
     if (s->query->visitor != nullptr) {
         s->is_chosen = arena_array(&s->arena, (size_t)n + 1, sizeof *s->is_chosen);
+    }
+    if (s->network != nullptr) {
+        s->is_present = arena_array(&s->arena, (size_t)n + 1, sizeof *s->is_present);
+        if (s->is_present == nullptr) {
+            return ERR_NOMEM;
+        }
+        mark_present(s);
     }
     if (w->n == (s->network != nullptr)) {
         return 0;
@@ -140,14 +170,42 @@ int scan_select(struct scan *s, const char *database, char error[QUERY_ERROR_MAX
 
 /* --- what the chosen machines have --- */
 
-static void visit_lease(const struct scan *s, uint32_t slot)
+/* Returns whether the chosen machine of @group is selected in @network, which is empty for a global
+ * reservation. */
+static bool is_chosen_in(const struct scan *s, uint32_t group, struct bytes network)
+{
+    const uint32_t ref = s->group_refs[group];
+
+    if (s->network != nullptr && !scan_selects_network(s, network)) {
+        return false;
+    }
+    if ((ref & REF_IS_SINGLE) != 0) {
+        return true;
+    }
+
+    const struct machine *m = slots_at(&s->machines, ref, sizeof *m);
+    bool lacks_tag = where_find(&s->query->where, WHERE_TAG) != nullptr;
+    bool lacks_term = s->term.n > 0 && (m->is & MACHINE_FOUND) == 0;
+
+    for (const struct annotation *a = m->extra == nullptr ? nullptr : m->extra->reservations;
+         a != nullptr && (lacks_tag || lacks_term);
+         a = a->sibling) {
+        if (a->network.n == 0 || bytes_equal(a->network, network)) {
+            lacks_tag = lacks_tag && !a->is_tagged;
+            lacks_term = lacks_term && !a->is_noted;
+        }
+    }
+    return !lacks_tag && !lacks_term;
+}
+
+static void visit_lease(const struct scan *s, uint32_t group, uint32_t slot)
 {
     struct found_lease f;
 
     if (!lease_find(s->cache, slot, &f) || (f.v6 != nullptr && f.v6->is_registration)) {
         return;
     }
-    if (s->network == nullptr || lease_meets(s->network, &f.lease, f.v6, f.subnet)) {
+    if (is_chosen_in(s, group, lease_network(f.v6, f.subnet))) {
         s->query->visitor->lease(s->query->visitor->data, &f, lease_cache_time(s->cache));
     }
 }
@@ -163,14 +221,17 @@ void scan_visit(const struct scan *s)
         const uint32_t mac = s->client_index->rows[i].mac;
 
         if (mac != 0 && s->is_chosen[scan_group(s, mac - 1)]) {
-            visit_lease(s, i);
+            visit_lease(s, scan_group(s, mac - 1), i);
         }
     }
     for (const struct annotation *a = s->annotations; a != nullptr; a = a->next) {
-        if (!s->is_chosen[scan_group(s, a->identifier)]) {
+        const uint32_t group = scan_group(s, a->identifier);
+
+        if (!s->is_chosen[group]) {
             continue;
         }
-        if (a->kind == ANNOTATION_RESERVATION && v->reservation != nullptr) {
+        if (a->kind == ANNOTATION_RESERVATION && v->reservation != nullptr &&
+            is_chosen_in(s, group, a->network)) {
             v->reservation(v->data, a->id);
         } else if (a->kind == ANNOTATION_BLOCK && v->block != nullptr) {
             v->block(v->data, a->block->subject);

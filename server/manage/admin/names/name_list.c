@@ -22,7 +22,7 @@ struct page {
 };
 
 static const char *const tests[WHERE_KEY_COUNT] = {
-    [WHERE_TAG] = "machine IN " WHERE_TAGGED " OR address IN " WHERE_TAGGED,
+    [WHERE_TAG] = WHERE_TAGGED("machine") " OR " WHERE_TAGGED("address"),
     [WHERE_HW_ADDRESS] = "instr(machine, ':') AND meets(#, machine)",
     [WHERE_CLIENT_ID] = "NOT instr(machine, ':') AND meets(#, machine)",
     [WHERE_DUID] = "NOT instr(machine, ':') AND meets(#, machine)",

@@ -37,7 +37,7 @@ void api_list_prefixes(const struct http_request *request, struct http_answer *a
 {
     static const struct call_task task = { collect_pools, nullptr };
     static const struct status empty;
-    struct lease_list l = { .member = "prefixes" };
+    struct lease_list l = { .member = "prefixes", .filter.families = LEASE_IPV6 };
     char error[WHERE_ERROR_MAX];
 
     (void)lease_filter_set(&l.filter, "kind", "prefix", error);

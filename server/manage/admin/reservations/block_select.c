@@ -6,7 +6,7 @@
 
 static const char *const tests[WHERE_KEY_COUNT] = {
     [WHERE_NETWORK] = "meets(#, network) OR meets(#, address_network)",
-    [WHERE_TAG] = ("kind <> 'hw-prefix' AND value IN " WHERE_TAGGED),
+    [WHERE_TAG] = ("kind <> 'hw-prefix' AND " WHERE_TAGGED("value")),
     [WHERE_ADDRESS] = "kind = 'address' AND meets(#, value)",
     [WHERE_HW_ADDRESS] = "kind IN ('hw-address', 'hw-prefix') AND meets(#, value)",
     [WHERE_CLIENT_ID] = "kind = 'client-id' AND meets(#, value)",

@@ -4,6 +4,7 @@
 
 #include "proto/dhcp/client_id.h"
 #include "server/manage/admin/leases/oui.h"
+#include "server/manage/admin/leases/where.h"
 #include "server/services/json/object.h"
 #include "server/services/json/rows.h"
 
@@ -103,7 +104,7 @@ static bool has_value(const json_t *row, const char *key, const char *text)
 {
     const char *value = json_string_value(json_object_get(row, key));
 
-    return value != nullptr && strcmp(value, text) == 0;
+    return value != nullptr && text != nullptr && strcmp(value, text) == 0;
 }
 
 static const char *copy_of(const json_t *row, const char *key, struct arena *arena)
@@ -123,8 +124,9 @@ static void recognise(struct status_rogue *rogue, const json_t *accepted, struct
     for (size_t i = 0; i < json_array_size(accepted); i++) {
         const json_t *row = json_array_get(accepted, i);
 
-        if (has_value(row, "hw_address", rogue->hw_address) ||
-            has_value(row, "address", rogue->server)) {
+        if ((has_value(row, "place", rogue->network) || has_value(row, "place", "*")) &&
+            (has_value(row, "hw_address", rogue->hw_address) ||
+             has_value(row, "address", rogue->server))) {
             rogue->accepted_by = copy_of(row, "id", arena);
         }
     }
@@ -135,8 +137,11 @@ void rogues_recognise(const char *database, struct arena *arena, struct status *
     static const struct query_limits limits = { .rows = ROWS_MAX,
                                                 .ms = ROWS_SQL_MS,
                                                 .is_polled = true };
-    static const char sql[] = "SELECT id, address, hw_address FROM reservations"
-                              " WHERE instr(' ' || tags || ' ', ' dhcp-server ')";
+    /* Behind a relay, only the address of a server is seen, which may be of another network. */
+    static const char sql[] =
+        "SELECT r.id, coalesce(same.address, r.address) AS address, r.hw_address, " WHERE_PLACE
+        " AS place FROM reservations AS r LEFT JOIN reservations AS same USING (hw_address)"
+        " WHERE instr(' ' || r.tags || ' ', ' dhcp-server ')";
     json_t *accepted = nullptr;
     struct rows rows;
 

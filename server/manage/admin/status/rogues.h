@@ -19,7 +19,8 @@ void rogues_collect(
     struct status *status);
 
 /* Adds to each rogue server its vendor, and the reservation that authorizes it, if any: one with
- * the tag dhcp-server for its MAC address or IP address. Not for the loop thread. */
+ * the tag dhcp-server for its MAC address or IP address, which is global or in the network where
+ * it answers. Not for the loop thread. */
 void rogues_recognise(const char *database, struct arena *arena, struct status *status);
 
 #endif

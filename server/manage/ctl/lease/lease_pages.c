@@ -25,7 +25,10 @@ static const char *family_of(const struct ctl_line *line)
             return "";
         }
     }
-    return line->command->run == ctl_lease_list ? "&family=all" : "";
+    if (is_of_prefixes(line)) {
+        return "";
+    }
+    return line->command->run == ctl_lease_list ? "&family=all" : "&family=4";
 }
 
 struct pages lease_pages(const struct ctl_line *line, uint64_t limit)
