@@ -212,6 +212,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.click("Your answers")
         person.on("[id='choice-windows-1251']", lambda choice: choice.click())
         person.settle()
+        person.choose("Address", "LAN")
         person.choose("Comment", "Отдел")
         person.click("Use these columns")
         person.misses("Which column")

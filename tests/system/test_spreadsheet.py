@@ -260,6 +260,7 @@ def test_the_dashboard_asks_which_column_is_meant(lab, added):
         page.press("Review")
         page.sees("Which column has the address?")
         page.looks_right("import-columns")
+        page.choose("Address", "Адрес (")
         page.press("Review")
         page.sees("Import 1 reservation", f"+ {LAN}.61  {A}  pc")
         page.press("Choose columns")
