@@ -7,6 +7,7 @@
 #include "base/reader.h"
 #include "proto/dhcp/option.h"
 #include "proto/dhcp6/option.h"
+#include "proto/settings_codec.h"
 #include "server/config/settings_options.h"
 #include "storage/settings/network6.h"
 
@@ -440,21 +441,58 @@ void subnet_notes_collect_reserved(struct problem_list *found, const struct netw
     found->here = problem_nowhere();
 }
 
+const struct option_list *subnet_notes_own_gateway(
+    const struct settings *s, const struct reservation *r)
+{
+    if (settings_option_in(r->options, OPTION_ROUTERS) != nullptr) {
+        return &r->options;
+    }
+    for (unsigned i = 0; r->classes.n > 0 && i < s->n_classes; i++) {
+        const struct client_class *c = &s->classes[i];
+        struct bytes rest = r->classes, name;
+
+        while (c->precedence == CLASS_FIRST && reservation_next_class(&rest, &name)) {
+            if (bytes_equal(name, c->name) &&
+                settings_option_in(c->options, OPTION_ROUTERS) != nullptr) {
+                return &c->options;
+            }
+        }
+    }
+    return nullptr;
+}
+
+static struct served served_of(
+    const struct network_map *map, const struct operator_reservation *row)
+{
+    return (struct served){ network_map_settings(map),
+                            operator_reservation_network(map, row),
+                            operator_reservation_subnet(map, row) };
+}
+
+void subnet_notes_faults_of_reservation(
+    struct problem_list *found,
+    const struct network_map *map,
+    const struct operator_reservation *row)
+{
+    const struct option_list *own =
+        subnet_notes_own_gateway(network_map_settings(map), &row->value);
+    const struct served s = own == nullptr ? (struct served){} : served_of(map, row);
+
+    check_loopback_of_hosts(found, &row->value, 1);
+    if (s.subnet != nullptr) {
+        add_stray_gateway(found, &s, stray_gateway(&s, *own));
+    }
+}
+
 void subnet_notes_of_reservation(
     struct problem_list *found,
     const struct network_map *map,
     const struct operator_reservation *row)
 {
-    const struct reservation *r = &row->value;
-    const struct served s = { network_map_settings(map),
-                              operator_reservation_network(map, row),
-                              operator_reservation_subnet(map, row) };
+    const struct served s = served_of(map, row);
 
-    check_loopback_of_hosts(found, r, 1);
-    if (s.subnet != nullptr && settings_option_in(r->options, OPTION_ROUTERS) != nullptr) {
-        add_stray_gateway(found, &s, stray_gateway(&s, r->options));
-    }
-    if (s.subnet != nullptr && network_map_is_named(map, r->address)) {
-        check_reserved_gateway(found, &s, r->address);
+    subnet_notes_faults_of_reservation(found, map, row);
+    if (s.subnet != nullptr && network_map_is_named(map, row->value.address)) {
+        check_reserved_gateway(found, &s, row->value.address);
     }
 }

@@ -21,7 +21,16 @@ void subnet_notes_collect_useless(struct problem_list *found, const struct setti
 /* Warns of reservations of a gateway's address. */
 void subnet_notes_collect_reserved(struct problem_list *found, const struct network_map *map);
 
-/* Adds the faults and that warning for one reservation outside the settings of @map. */
+/* Returns the options that give the client of @r a gateway of its own: those of @r, or of a class
+ * that it assigns; or nullptr. */
+const struct option_list *subnet_notes_own_gateway(
+    const struct settings *s, const struct reservation *r);
+
+/* Add the faults of one reservation outside the settings of @map; the second also that warning. */
+void subnet_notes_faults_of_reservation(
+    struct problem_list *found,
+    const struct network_map *map,
+    const struct operator_reservation *row);
 void subnet_notes_of_reservation(
     struct problem_list *found,
     const struct network_map *map,

@@ -5,8 +5,7 @@
 
 constexpr int MAC_OCTETS = 6;
 
-/* Returns the client that @t names. Its value is empty if it names none. */
-static struct block_subject subject_of(const struct class_term *t)
+struct block_subject class_blocks_subject(const struct class_term *t)
 {
     const bool is_whole = t->comparison == COMPARISON_EQUALS;
 
@@ -43,7 +42,7 @@ static bool is_list(const struct client_class *c, struct class_block *b)
         const struct class_term *t = &c->terms[i];
         const bool is_ipv4 = t->kind == TERM_NOT && i > 0 && is_ipv6(t - 1);
 
-        if (t->kind == TERM_ANY || subject_of(t).value.n > 0) {
+        if (t->kind == TERM_ANY || class_blocks_subject(t).value.n > 0) {
             n_lists += n_open == 0;
             n_open += (t->kind == TERM_ANY ? t->number : 0) - (n_open > 0);
         } else if (n_open == 0 && t->kind == TERM_NETWORK && b->network.n == 0) {
@@ -67,7 +66,7 @@ bool class_blocks_next(const struct settings *s, struct class_block *b)
             continue;
         }
         for (; b->term < c->n_terms; b->term++) {
-            b->subject = subject_of(&c->terms[b->term]);
+            b->subject = class_blocks_subject(&c->terms[b->term]);
             if (b->subject.value.n > 0) {
                 return true;
             }

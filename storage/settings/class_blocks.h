@@ -18,6 +18,9 @@ struct class_block {
     unsigned family;      /* 4 or 6; 0: both */
 };
 
+/* Returns the client that @t names. Its value is empty if it names none. */
+struct block_subject class_blocks_subject(const struct class_term *t);
+
 /* Advances *@b, which starts as zero, to the next block of @s. Returns false after the last. */
 bool class_blocks_next(const struct settings *s, struct class_block *b);
 

@@ -70,8 +70,8 @@ static int count(const struct reading *r, const struct lease *l)
     const struct forecast_prospect next = prospect_of(r, r->context.map, l);
     struct forecast_prospect current = { .fate = FORECAST_STAYS };
 
-    if (r->change.observe != nullptr) {
-        r->change.observe(r->data, &r->context, l, next.fate);
+    if (r->change.observer.see4 != nullptr) {
+        r->change.observer.see4(r->change.observer.data, &r->context, l);
     }
     if (next.fate == FORECAST_DROPPED) { /* it is reported as long as the lease has a subnet */
         const bool has_subnet =
@@ -154,17 +154,17 @@ static int read_leases(
 }
 
 /* Reads the current settings, if there are any. */
-static int read_current_settings(struct forecast *f, struct db *db)
+static int read_current_settings(struct db *db, struct network_map **ret_map)
 {
     int r = db_step(db, STATEMENT_SETTING_SELECT);
 
     if (r == DB_ROW) {
         struct setting_row row = settings_store_read(db);
 
-        r = settings_store_map(row.document, row.version, &f->kept);
+        r = settings_store_map(row.document, row.version, ret_map);
         db_reset(db, STATEMENT_SETTING_SELECT);
     } else if (r == 0) {
-        r = network_map_new(&f->kept, nullptr, 0);
+        r = network_map_new(ret_map, nullptr, 0);
     }
     return r > 0 ? ERR_CORRUPT : r;
 }
@@ -228,7 +228,7 @@ static int read_head(struct reading *r)
     if (rv != 0) {
         return rv;
     }
-    rv = read_current_settings(r->f, r->db);
+    rv = read_current_settings(r->db, &r->f->kept);
     if (rv != 0) {
         return rv;
     }
@@ -274,19 +274,26 @@ static int copy_rows(struct network_map *to, const struct network_map *from)
     return r;
 }
 
-/* Moves the operators' reservations and blocks to the map of the new settings. Returns 0 or
- * FORECAST_CONFLICT. */
-static int move_rows(struct forecast *f)
+/* Builds the map of the state after the change. Returns 0, ERR_* or FORECAST_CONFLICT. */
+static int make_map(const struct reading *r)
 {
+    const struct forecast_change *c = &r->change;
+    struct forecast *f = r->f;
     struct reservation_verdict verdict;
     unsigned cursor = 0;
+    int rv = c->document.n > 0 ? settings_store_map(c->document, 1, &f->map)
+                               : read_current_settings(r->db, &f->map);
 
-    if (reservation_first_conflict(f->map, operator_reservations(f->kept), &cursor, &verdict) !=
-        nullptr) {
+    if (rv != 0) {
+        return rv < 0 ? rv : ERR_IO;
+    }
+    if (c->rows == nullptr && c->edit_rows == nullptr &&
+        reservation_first_conflict(f->map, operator_reservations(f->kept), &cursor, &verdict) !=
+            nullptr) {
         return FORECAST_CONFLICT;
     }
-    network_map_adopt(f->map, f->kept);
-    return 0;
+    rv = copy_rows(f->map, c->rows != nullptr ? c->rows : f->kept);
+    return rv != 0 || c->edit_rows == nullptr ? rv : c->edit_rows(c->edits, f->map);
 }
 
 /* Reads the state and counts all clients, in one transaction for a consistent view. */
@@ -302,7 +309,7 @@ static int read_all(struct reading *r)
     if (rv != 0) {
         return rv;
     }
-    rv = r->change.rows == nullptr ? move_rows(f) : copy_rows(f->map, r->change.rows);
+    rv = make_map(r);
     if (rv != 0) {
         return rv;
     }
@@ -317,10 +324,6 @@ static int read_all(struct reading *r)
     r->context.map = f->map;
     r->context.before = f->kept;
     r->context.leases = f->leases;
-    rv = read_reservations(f, r->db); /* again, because the new settings have taken them */
-    if (rv != 0) {
-        return rv;
-    }
     rv = read_leases(r, keep_reserved);
     if (rv != 0) {
         return rv;
@@ -330,7 +333,7 @@ static int read_all(struct reading *r)
     if (rv != 0) {
         return rv;
     }
-    return forecast6_count(f, r->db, r->context.now);
+    return forecast6_count(f, r->db, &r->context, r->change.observer);
 }
 
 int forecast_run(
@@ -359,10 +362,7 @@ int forecast_run_change(
 
     *ret_forecast = (struct forecast){ .map = nullptr };
     arena_init(&ret_forecast->arena);
-    r = settings_store_map(change.document, 1, &ret_forecast->map);
-    if (r == 0) {
-        r = lease_table_new(&ret_forecast->leases);
-    }
+    r = lease_table_new(&ret_forecast->leases);
     if (r == 0) {
         r = db_open(&reading.db, database, DB_READER);
     }

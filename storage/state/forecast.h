@@ -4,6 +4,7 @@
 #include "base/arena.h"
 #include "proto/dhcp6/duid.h"
 #include "storage/lease/table.h"
+#include "storage/lease6/lease.h"
 #include "storage/settings/network.h"
 
 /*
@@ -44,8 +45,7 @@ typedef enum forecast_fate forecast_evaluator(
     struct ip4 *ret_to);
 
 struct forecast {
-    /* the new settings; they take over the operators' reservations and blocks if there is no
-     * conflict */
+    /* the new settings, with the operators' reservations and blocks if there is no conflict */
     struct network_map *map;
     struct network_map *kept; /* the current settings, with the operators' reservations */
     struct lease_table *leases;
@@ -74,19 +74,25 @@ enum forecast_outcome {
     void *data,
     struct forecast *ret_forecast);
 
+/* Is shown each lease that is bound and held. Its functions may be nullptr. */
+struct forecast_observer {
+    void *data;
+    void (*see4)(void *data, const struct forecast_context *context, const struct lease *lease);
+    /* Returns true if the client would no longer be answered, which the rules of the log, knowing
+     * no classes or relays, do not show. */
+    bool (*see6)(void *data, const struct forecast_context *context, const struct lease6 *lease);
+};
+
 /* A change whose effect is to be predicted. */
 struct forecast_change {
-    struct bytes document;
+    struct bytes document; /* empty: the settings stay */
     /* If not nullptr, its operators' reservations and blocks replace the stored ones. They must fit
      * the document. */
     const struct network_map *rows;
-    /* If not nullptr, it is called once for each IPv4 client, with the data of the evaluator and
-     * with what that has returned for the new settings. */
-    void (*observe)(
-        void *data,
-        const struct forecast_context *context,
-        const struct lease *lease,
-        enum forecast_fate fate);
+    /* If not nullptr, it changes those of @map instead, so that they fit. Returns 0 or ERR_*. */
+    int (*edit_rows)(const void *edits, struct network_map *map);
+    const void *edits;
+    struct forecast_observer observer;
 };
 
 /* Like forecast_run(), for a change that may also replace the operators' reservations and

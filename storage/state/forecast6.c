@@ -117,7 +117,11 @@ static struct forecast_prospect prospect_of(
 
 /* Counts the client of @l. @alone is an empty table, which has @l while that is evaluated. */
 static int count_lease(
-    struct forecast *f, struct lease6_table *alone, const struct lease6 *l, struct instant now)
+    struct forecast *f,
+    struct lease6_table *alone,
+    const struct lease6 *l,
+    struct instant now,
+    bool is_dropped)
 {
     const struct lease6_context after = { .map = f->map, .leases = alone, .now = now };
     const struct lease6_context before = { .map = f->kept, .leases = alone, .now = now };
@@ -126,7 +130,13 @@ static int count_lease(
         return ERR_NOMEM;
     }
 
-    const struct forecast_prospect next = prospect_of(f, &after, l);
+    struct forecast_prospect next = prospect_of(f, &after, l);
+
+    if (is_dropped) {
+        next.fate = FORECAST_DROPPED;
+        next.hit.to_prefix = (struct prefix6){};
+    }
+
     const struct forecast_prospect current =
         next.fate == FORECAST_STAYS ? next : prospect_of(f, &before, l);
 
@@ -168,8 +178,13 @@ static int read_identity(struct forecast *f, struct db *db)
     return r;
 }
 
-int forecast6_count(struct forecast *f, struct db *db, struct instant now)
+int forecast6_count(
+    struct forecast *f,
+    struct db *db,
+    const struct forecast_context *context,
+    struct forecast_observer observer)
 {
+    const struct instant now = context->now;
     struct lease6_table *alone = nullptr;
     struct lease6 l;
     int r = read_identity(f, db);
@@ -181,8 +196,11 @@ int forecast6_count(struct forecast *f, struct db *db, struct instant now)
     while (r == 0 && (r = db_step(db, STATEMENT_LEASE6_SELECT)) == DB_ROW) {
         r = rows_read(db, ROWS_LEASE6, &l) && lease6_is_sound(&l) ? 0 : ERR_CORRUPT;
         if (r == 0 && l.state == LEASE_BOUND && lease6_is_held(&l, now)) {
+            const bool is_dropped =
+                observer.see6 != nullptr && observer.see6(observer.data, context, &l);
+
             f->n_rebinding += f->lost_duid.n > 0;
-            r = count_lease(f, alone, &l, now);
+            r = count_lease(f, alone, &l, now, is_dropped);
         }
         if (r != 0) {
             db_reset(db, STATEMENT_LEASE6_SELECT);

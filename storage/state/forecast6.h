@@ -10,9 +10,13 @@
  * Each lease is checked in isolation, by the rules for Bind6 (storage/lease6/rules.h).
  */
 
-/* Evaluates the IPv6 leases in @db that are held at @now, and adds them to @f, whose maps must be
+/* Evaluates the IPv6 leases in @db that are held, and adds them to @f, whose maps must be
  * set. Returns 0 or ERR_*. */
-[[nodiscard]] int forecast6_count(struct forecast *f, struct db *db, struct instant now);
+[[nodiscard]] int forecast6_count(
+    struct forecast *f,
+    struct db *db,
+    const struct forecast_context *context,
+    struct forecast_observer observer);
 
 /* What one version of the settings does to a client. */
 struct forecast_prospect {

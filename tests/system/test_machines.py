@@ -148,9 +148,10 @@ def test_russian_names_are_sorted_in_any_case(lab, given):
 
 def test_every_kind_of_block_shows_on_the_machines_that_it_hits(lab, given):
     stranger = "02:00:00:00:77:77"
+    assert ask(lab, "blocks/hw-prefix/00:22:72", 409, method="PUT")["harms"][0]["kind"] == "clients-unserved"
     for block, hit in (("hw-prefix/00:22:72", {PRINTER, BOX}), (f"client-id/01{PHONE.replace(':', '')}", {PHONE}),
                        (f"hw-address/{stranger}", {stranger})):
-        ask(lab, f"blocks/{block}", method="PUT", body={"comment": "why"})
+        ask(lab, f"blocks/{block}?force=yes", method="PUT", body={"comment": "why"})
         found = ask(lab, "machines?blocked=yes")
         assert set(ids(found)) == hit
         assert {f"{b['kind']}/{b['value']} {b['comment']}" for m in found["machines"] for b in m["blocks"]} == {f"{block} why"}

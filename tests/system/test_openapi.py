@@ -12,6 +12,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("getTrust", "409"),  # a damaged certificate: test_trust
              ("deleteBlock", "409"), ("deleteBlock", "412"),  # a block of the settings: test_unblock; a race with their change
+             ("putBlock", "409"),  # a prefix of running clients: test_machines
              ("tryProvider", "409"),  # a limited group during an upgrade: test_limited_roles
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
              *(("enterSetup", status) for status in ("200", "401", "403")),  # a first start: test_setup

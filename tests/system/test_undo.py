@@ -424,7 +424,7 @@ def test_a_harmful_undo_of_the_settings_needs_force(lab):
     ("10.1.0.1", {}, "10.1.0.1 is the gateway"), ("192.168.77.1", {}, "192.168.77.1 is the address of node 1"),
     ("10.1.0.60", {"routers": "10.7.0.1"}, "the gateway 10.7.0.1 is not a host of the subnet"),
     ("10.1.0.60", {"domain-name-servers": "127.0.0.1"}, "is a loopback address")])
-def test_a_warning_about_a_reservation_comes_on_every_path(lab, tmp_path, address, options, words):
+def test_a_warning_or_harm_of_a_reservation_comes_on_every_path(lab, tmp_path, address, options, words):
     node, mac = lab.nodes[1], "02:00:00:05:00:01"
     host = {"hw-address": mac, "address": address, "options": options}
     kea = {"subnet-id": kea_id(node, 4, address[:5]), "hw-address": mac, "ip-address": address,
@@ -440,7 +440,11 @@ def test_a_warning_about_a_reservation_comes_on_every_path(lab, tmp_path, addres
                  lambda: ctl(node, "reservation", "add", address, "--hw-address", mac, *flags),
                  *[lambda: ctl(node, "lease", "import", "rsc", str(tmp_path / "hosts.rsc"))] * (not options)):
         said = str(path())
-        assert said.count(words) == 1, said
+        assert words in said and ("nothing is changed" in said if options else said.count(words) == 1), said
+        assert send(node, "delete_reservation", Request((address,)))[0] == (404 if options else 200)
+    if options:
+        assert str(ctl(node, "reservation", "add", address, "--hw-address", mac, *flags, "--force")).count(words) == 1
+        assert ctl(node, "reservation", "set", address, "--comment", "accepted")[0] == 0
         assert send(node, "delete_reservation", Request((address,)))[0] == 200
     subnet = {"subnet": f"{address.rpartition('.')[0]}.0/24", "options": {"routers": ["10.1.0.1"]}, "reservations": [host]}
     text = json.dumps({"networks": [{"name": "lan", "subnets": [subnet]}]})

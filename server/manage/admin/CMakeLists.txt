@@ -202,12 +202,13 @@ add_library(admin STATIC
   notifier/told.c
   reservations/address_lists.c
   reservations/block_list.c
+  reservations/block_review.c
   reservations/block_select.c
   reservations/block_set.c
   reservations/blocks.c
   reservations/change_calls.c
   reservations/change_command.c
-  reservations/change_queues.c
+  reservations/change_review.c
   reservations/change_set.c
   reservations/class_unblock.c
   reservations/make_static.c
@@ -221,6 +222,7 @@ add_library(admin STATIC
   reservations/reservation_yaml.c
   reservations/reservations.c
   reservations/router_charset.c
+  reservations/rows_review.c
   reservations/unmet.c
   reservations/written_reservations.c
   revert/apply.c

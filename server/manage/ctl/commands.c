@@ -207,7 +207,7 @@ const struct ctl_command ctl_commands[] = {
                 "--where selects and the file lacks; it asks first, or needs --yes. IMPORT.md in "
                 "/usr/share/doc/leasehold has the details.",
         .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(COLUMNS), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(PRUNE),
-                   OPT(WHERE), OPT(YES), OPT(EDIT_SETTINGS)),
+                   OPT(WHERE), OPT(YES), OPT(EDIT_SETTINGS), OPT(FORCE)),
         .run = ctl_reservation_import_csv,
     },
     {
@@ -235,7 +235,7 @@ const struct ctl_command ctl_commands[] = {
                 "Repeat --hw-address for a device with several MAC addresses. With "
                 "--edit-settings, such a reservation is written into the settings.\n\n"
                 "In --option, [A, B] is a list, and routers={send: no} gives the client no gateway.",
-        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS)),
+        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS), OPT(FORCE)),
         .run = ctl_reservation_add,
     },
     {
@@ -256,7 +256,7 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "[ADDRESS|ID]",
         .request = REQUEST(delete_reservation),
         .done = "removed reservation",
-        .more = "The client keeps the address until its lease ends. For a reservation of the "
+        .more = "The client keeps the address only if that is in a pool which admits it. For a reservation of the "
                 "settings, see reservation set." MANY_MORE("reservation list"),
         .options = OPTIONS(API, OPT(JSON), OPT(EDIT_SETTINGS), OPT(FORCE), MANY_OPTIONS),
         .run = ctl_act,
@@ -275,8 +275,8 @@ const struct ctl_command ctl_commands[] = {
         .request = REQUEST(put_block),
         .done = "blocked",
         .more = "Give one of --client-id, --hw-address, --hw-prefix, --duid, --address. A blocked "
-                "client keeps its address until its lease ends.",
-        .options = OPTIONS(BLOCK_OPTIONS, OPT(COMMENT)),
+                "client keeps its address until its lease ends. A prefix that hits running clients needs --force.",
+        .options = OPTIONS(BLOCK_OPTIONS, OPT(COMMENT), OPT(FORCE)),
         .run = ctl_block_change,
     },
     {

@@ -69,8 +69,10 @@ const char *ctl_option_text(const struct ctl_command *c, unsigned option)
          c->run == ctl_settings_rollback || c->run == ctl_snapshot_revert)) {
         return "make the change without a question, also if it is harmful";
     }
-    if (option == CTL_OPTION_FORCE && strncmp(c->name, "reservation ", 12) == 0) {
-        return "make the change also if it leaves a router's queue behind";
+    if (option == CTL_OPTION_FORCE &&
+        (strncmp(c->name, "reservation ", 12) == 0 || strncmp(c->name, "block ", 6) == 0 ||
+         strcmp(c->name, "lease import") == 0)) {
+        return "make the change also if it is harmful";
     }
     return ctl_options[option].text;
 }

@@ -43,7 +43,7 @@ export const askToAddBlock = () => propose({
       Object.entries(KINDS).map(([value, words]) => h("option", { value }, words)))),
     field("Which", { name: "value", required: true }),
     reasonField()],
-  act: putBlock,
+  act: mindingFile(putBlock),
 });
 
 /** @param {Identifier[]} identifiers */

@@ -4,6 +4,7 @@
 import { toNumber, toSubnet } from "./address.js";
 import { ask, ifMatch } from "./ask.js";
 import { at, button, h } from "./dom.js";
+import { harmLines } from "./harms.js";
 import { changesOf } from "./import_changes.js";
 import { charsetField } from "./import_charset.js";
 import { addressColumns, columnFields } from "./import_columns.js";
@@ -40,6 +41,7 @@ import { count, listed, plural, prose, sentence } from "./words.js";
  * @property {Outcome} outcome
  * @property {string} query with which it does that
  * @property {string} [file] in which the settings are kept, if it changes them
+ * @property {{kind: string, text: string}[]} [harms] to which the review is the yes
  * @property {string} [obstacle] why the rows that differ cannot be applied
  */
 
@@ -70,21 +72,42 @@ function send({ name, body, charset, columns }, query, more = {}) {
  * A person who may not change some of the reservations can still add the new ones.
  * @param {Upload} upload
  * @param {string} [file]
+ * @param {Trial["harms"]} [harms]
  * @returns {Promise<Trial>}
  */
-async function tryOut(upload, file) {
-  const query = file ? "update=yes&edit-settings=yes" : "update=yes";
+async function tryOut(upload, file, harms) {
+  const force = harms ? "&force=yes" : "";
+  const query = (file ? "update=yes&edit-settings=yes" : "update=yes") + force;
   try {
-    return { outcome: await send(upload, `${query}&dry-run=yes`), query, file };
+    return { outcome: await send(upload, `${query}&dry-run=yes`), query, file, harms };
   } catch (error) {
     if (error.problem?.settings_file && !file) {
-      return tryOut(upload, error.problem.settings_file);
+      return tryOut(upload, error.problem.settings_file, harms);
+    }
+    if (error.problem?.harms && !harms) {
+      return tryOut(upload, file, error.problem.harms);
     }
     if (error.status !== 403 && error.status !== 409) {
       throw error;
     }
-    const outcome = await send(upload, "dry-run=yes");
-    return { outcome, query: "update=no", obstacle: error.message };
+    return { ...await tryAdding(upload), obstacle: error.message };
+  }
+}
+
+/**
+ * @param {Upload} upload
+ * @param {Trial["harms"]} [harms]
+ * @returns {Promise<Trial>}
+ */
+async function tryAdding(upload, harms) {
+  const query = harms ? "update=no&force=yes" : "update=no";
+  try {
+    return { outcome: await send(upload, `${query}&dry-run=yes`), query, harms };
+  } catch (error) {
+    if (!error.problem?.harms || harms) {
+      throw error;
+    }
+    return tryAdding(upload, error.problem.harms);
   }
 }
 
@@ -168,7 +191,7 @@ const refusedLine = (row) => `Line ${row.line}: ${row.detail}`;
  * @param {Trial} trial
  * @param {string} name of the file
  */
-async function summaryOf({ outcome: { results, notes, hits }, file, obstacle }, name) {
+async function summaryOf({ outcome: { results, notes, hits }, file, obstacle, harms }, name) {
   /** @type {[number, string, string][]} */
   const kinds = [
     [results.filter(isNew).length, "is new", "are new"],
@@ -181,6 +204,7 @@ async function summaryOf({ outcome: { results, notes, hits }, file, obstacle }, 
   const names = hits && await namesOf(hits, hits.length);
   return [
     h("p", {}, h("b", {}, name), ` has ${rows}${counts.length > 0 ? `: ${listed(counts)}` : ""}.`),
+    ...harmLines(harms ?? []),
     obstacle && h("p", { class: "alarm" }, "The rows that differ cannot be applied. ",
       prose(sentence(obstacle))),
     file && h("p", { class: "alarm" }, "This changes the settings, which are kept in ",
@@ -265,7 +289,7 @@ async function review(upload, trial, input) {
     fields: [choose, body,
       refused.length > 0 && field(others, { name: "partial", type: "checkbox", required: true })],
     verb: "Import",
-    isGrave: hits.length > 0,
+    isGrave: hits.length > 0 || Boolean(trial.harms),
     act: () => apply(upload, trial),
   });
   return ASKS;

@@ -3,12 +3,12 @@
 
 import { access, ask, ifMatch, may, mayChange, mayChangeIn } from "./ask.js";
 import { h } from "./dom.js";
-import { askAboutQueues } from "./queues.js";
+import { askAboutHarms } from "./harms.js";
 import { ASKS, propose } from "./tell.js";
 import { verbatim } from "./verbatim.js";
 
 let mayOutdateFile = false; // the answers for the present action
-let mayLeaveQueue = false;
+let acceptsHarm = false;
 
 /** @param {{origin?: string, network?: ?string}} one a reservation or block */
 export const mayEdit = (one) =>
@@ -24,8 +24,8 @@ export const onlyAdmin = (verb) => may("operate") && !may("admin")
 
 /** @type {(method: string, path: string, body?: object, headers?: object) => Promise<any>} */
 export const sendEdit = (method, path, body, headers) => {
-  const mayRemove = /^(reservations\/|machines:unreserve)/.test(path);
-  const flags = [mayOutdateFile && "edit-settings=yes", mayLeaveQueue && mayRemove && "force=yes"]
+  const mayHarm = /^(\w+ reservations|PUT blocks|POST machines:unreserve)/.test(`${method} ${path}`);
+  const flags = [mayOutdateFile && "edit-settings=yes", acceptsHarm && mayHarm && "force=yes"]
     .filter(Boolean).join("&");
   const query = flags && `${path.includes("?") ? "&" : "?"}${flags}`;
   return ask(`/v1/${path}${query}`, { method, body, headers });
@@ -57,9 +57,9 @@ async function attempt(work, values) {
   try {
     return await work(values);
   } catch (error) {
-    if (error.problem?.harms?.[0]?.kind === "queue-left-behind" && !mayLeaveQueue) {
-      return askAboutQueues(error.problem.harms, () => {
-        mayLeaveQueue = true;
+    if (error.problem?.harms && !acceptsHarm) {
+      return askAboutHarms(error.problem.harms, () => {
+        acceptsHarm = true;
         return attempt(work, values);
       });
     }
@@ -83,12 +83,12 @@ async function attempt(work, values) {
 }
 
 /**
- * Wraps an action that calls sendEdit(), so that it asks before it outdates a file, or leaves a
- * router's queue behind.
+ * Wraps an action that calls sendEdit(), so that it asks before it outdates a file, or does
+ * harm.
  * @param {(values?: any) => Promise<any>} work
  * @returns {(values?: any) => Promise<any>}
  */
 export const mindingFile = (work) => (values) => {
-  mayOutdateFile = mayLeaveQueue = false;
+  mayOutdateFile = acceptsHarm = false;
   return attempt(work, values);
 };

@@ -7,6 +7,7 @@ import { at, h } from "./dom.js";
 import { draft, put, tryOut } from "./draft.js";
 import { listOf } from "./form.js";
 import { caveatOf, getsOf, isRisky } from "./gets.js";
+import { harmLines } from "./harms.js";
 import { askMap, blankCells, cellsOf, picture, withPools } from "./map.js";
 import { nodeName } from "./nodes.js";
 import { renumberedIn, stepsOf } from "./renumber.js";
@@ -42,9 +43,8 @@ export async function namesOf(hits, total) {
 // The warnings of the node, in its answer to a dry run or in a refusal.
 export const warningsOf = (answer) => (answer?.warnings ?? []).map((w) => h("p", { class: "alarm" }, sentence(w.text)));
 
-// The harms that the review does not show in another way: as a warning, a note, or in its title.
-const harmsOf = ({ harms, warnings, notes }) => harms.filter(({ kind, text }) => kind !== "clients-unserved" && ![...warnings, ...notes].some((w) => w.text === text))
-  .map(({ text }) => h("p", { class: "alarm" }, prose(sentence(text))));
+// The harms that the review does not show in another way: as a warning or a note.
+const harmsOf = ({ harms, warnings, notes }) => harmLines(harms.filter(({ text }) => ![...warnings, ...notes].some((w) => w.text === text)));
 
 const notesOf = ({ notes }) => notes.length > 0 && h("div", { class: "many", tabindex: 0, role: "group", "aria-label": "Warnings" },
   notes.map(({ line, text }) => h("p", { class: "alarm" }, prose(sentence(text)), line > 0 && h("small", {}, ` Line ${line}`))));

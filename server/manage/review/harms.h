@@ -3,23 +3,37 @@
 
 #include <jansson.h>
 
-#include "storage/state/forecast.h"
+#include "storage/settings/network.h"
 
 /*
- * Decides whether a change of the settings is harmful, and so needs a yes. Too slow for the event
- * loop.
+ * Decides whether a change is harmful, and so needs a yes. Too slow for the event loop.
  *
  * Only what the change brings counts. A fault that the current settings have too is no harm, so an
  * unchanged file passes, and so does any edit beside a fault that somebody has once accepted.
- * server/manage/admin/networks/settings_harms.c adds the harms that only a running node can see.
+ * affected.h judges what the present clients get, and server/manage/admin/networks/settings_harms.c
+ * adds the other harms that only a running node can see.
  *
- * A harm is an object with a `kind` and a `text`. Each function appends to the array @harms, and
- * returns false when out of memory.
+ * A harm is an object with a `kind`, which scripts rely on, and a `text`. Each function that adds
+ * appends to the array @harms, and returns false when out of memory.
  */
 
 bool harms_add(json_t *harms, const char *kind, json_t *text_take);
 
-/* Adds what the settings themselves show. */
+bool harms_have(const json_t *harms, const char *kind);
+
+/* The options that a client cannot do without. */
+enum harms_option { HARMS_GATEWAY, HARMS_DNS, HARMS_DNS6, HARMS_OPTIONS };
+
+/* Adds that some clients, which are @who, lose @option in @subnet, or for nullptr in @network;
+ * unless @harms says so of the whole subnet. */
+bool harms_add_lost_option(
+    json_t *harms,
+    const char *who,
+    const struct network *network,
+    const struct subnet *subnet,
+    enum harms_option option);
+
+/* Adds what the settings and the operators' reservations themselves show. */
 bool harms_of_settings(
     json_t *harms, const struct network_map *before, const struct network_map *after);
 
@@ -28,30 +42,5 @@ bool harms_of_settings(
 bool harms_add_queue(json_t *harms, const char *text);
 bool harms_of_queues(
     json_t *harms, const struct network_map *before, const struct network_map *after);
-
-/* Counts what a change does to the IPv4 clients whose leases run. */
-struct harms_count {
-    uint64_t n_dropped; /* they are served now, and would not be */
-    bool drops_subnet;  /* some of them because their subnet goes */
-
-    /* Those that need an address from the pools of a network. */
-    struct harms_demand {
-        uint64_t staying;   /* their addresses are in the new pools */
-        uint64_t displaced; /* theirs were in a pool, and are not any more */
-    } *networks;            /* by the new settings; nullptr before the first lease */
-
-    bool has_failed;
-};
-
-/* Takes in the @lease of a client that is served now, and that the change gives this @fate. */
-void harms_count_add(
-    struct harms_count *c,
-    const struct forecast_context *context,
-    const struct lease *lease,
-    enum forecast_fate fate);
-void harms_count_deinit(struct harms_count *c);
-
-/* Adds what the present clients would suffer. */
-bool harms_of_clients(json_t *harms, const struct forecast *f, const struct harms_count *c);
 
 #endif

@@ -4,6 +4,7 @@
 #include "base/strbuf.h"
 #include "proto/settings_codec.h"
 #include "server/config/settings_file.h"
+#include "server/manage/review/affected.h"
 #include "server/manage/review/harms.h"
 #include "support/test.h"
 
@@ -118,47 +119,165 @@ TEST(to_leave_a_queue_behind_is_harmful)
     check(HOSTS(HOST(1, 5, "rate-limited")), HOSTS(""), "");
 }
 
-/* The clients have the @n addresses from 10.0.0.10 on, and those that lose theirs have @fate. */
-static void check_clients(const char *after, unsigned n, enum forecast_fate fate, const char *kinds)
+TEST(a_subnet_that_is_resized_keeps_its_gateway_and_dns)
 {
-    struct forecast f = { .map = map_of(after), .kept = map_of(USUAL) };
-    const struct forecast_context context = { .map = f.map, .before = f.kept, .now.ms = 1000 };
-    struct harms_count count = {};
+    static const char narrow[] = "networks: [{name: lan, subnets: [{subnet: 10.0.1.0/24, pools: "
+                                 "[{range: 10.0.1.9-10.0.1.9}], options: {routers: 10.0.1.1}}]}]";
+    static const char wide[] =
+        "networks: [{name: lan, subnets: [{subnet: 10.0.0.0/23, pools: " POOL "}]}]";
+
+    check(narrow, wide, "option-lost");
+    check(USUAL, wide, "option-lost option-lost");
+}
+
+/* --- the present clients --- */
+
+constexpr unsigned CLIENTS = 6;
+
+/* Client i has the MAC address 02:00:00:00:00:0i, and 10.0.0.1i or 2001:db8::1i. The lease of the
+ * last one has ended. */
+static void show_clients(struct forecast_observer o, struct forecast_context *c, bool is_ipv6)
+{
+    struct lease_table *leases = nullptr;
+
+    assert_int_equal(lease_table_new(&leases), 0);
+    c->leases = leases;
+    for (uint8_t i = 0; i <= CLIENTS; i++) {
+        const uint8_t key[] = { 1, 2, 0, 0, 0, 0, i };
+        struct lease l = { .address = ip4_of(0x0a00000au + i),
+                           .client_key = bytes_of(key, sizeof key),
+                           .hw_type = 1,
+                           .hw_address = bytes_of(key + 1, 6),
+                           .vendor_class = bytes_of_text(i == 0 ? "phone" : "") };
+
+        l.state = LEASE_BOUND;
+        l.expires_at.ms = i < CLIENTS ? 20000 : 500;
+        l.held_until.ms = 30000;
+
+        const struct lease6 l6 = {
+            .prefix = { ip6_of(UINT64_C(0x20010db8) << 32, 0x10u + i),   IP6_BITS                   },
+            .period = l.period,
+            .client = { .duid = l.client_key,              .hw_type = 1, .hw_address = l.hw_address },
+            .vendor_class = l.vendor_class,
+        };
+
+        assert_int_equal(lease_table_put(leases, &l), 0);
+        if (is_ipv6) {
+            (void)o.see6(o.data, c, &l6);
+        } else {
+            o.see4(o.data, c, &l);
+        }
+    }
+    (void)lease_table_free(leases);
+}
+
+static void check_family(const char *before, const char *after, bool is_ipv6, const char *kinds)
+{
+    struct network_map *had = map_of(before), *has = map_of(after);
+    struct forecast_context context = {
+        .map = has, .before = had, .now.ms = 1000, .level = LEVEL_HIGHEST
+    };
+    struct affected *a = nullptr;
     json_t *harms = json_array();
 
-    for (unsigned i = 0; i <= n; i++) {
-        const struct lease l = { .address = ip4_of(0x0a00000a + i),
-                                 .expires_at.ms = i < n ? 2000 : 500 }; /* the last has ended */
-
-        harms_count_add(&count, &context, &l, fate);
-    }
-    assert_true(harms_of_clients(harms, &f, &count));
+    assert_int_equal(affected_new(&a, nullptr, false), 0);
+    show_clients(affected_observer(a), &context, is_ipv6);
+    assert_true(affected_judge(a, harms));
     assert_kinds(harms, kinds);
-    harms_count_deinit(&count);
-    (void)network_map_free(f.map);
-    (void)network_map_free(f.kept);
+    (void)affected_free(a);
+    (void)network_map_free(had);
+    (void)network_map_free(has);
 }
+
+/* Once it is accepted, the same change is no harm. */
+static void check4(const char *before, const char *after, const char *kinds)
+{
+    check_family(before, after, false, kinds);
+    check_family(after, after, false, "");
+}
+
+static void check6(const char *before, const char *after, const char *kinds)
+{
+    check_family(before, after, true, kinds);
+    check_family(after, after, true, "");
+}
+
+#define RANGE(first, last, more) "[{range: 10.0.0." #first "-10.0.0." #last more "}]"
+#define CLASS(match, more)       "classes: [{name: c, match: {" match "}" more "}]\n"
+#define PHONES                   "vendor-class: phone"
+#define FOR_CLASS                LAN("", RANGE(10, 19, ", classes: [c]"), GOOD)
 
 TEST(a_pool_is_too_small_if_its_present_clients_do_not_fit)
 {
-    static const char five[] = LAN("", "[{range: 10.0.0.13-10.0.0.17}]", GOOD);
-    static const char moved[] = "networks: [{name: lan, subnets: [{subnet: 10.1.0.0/24, "
-                                "pools: [{range: 10.1.0.1-10.1.0.5}]}]}]";
-
-    check_clients(five, 5, FORECAST_REFUSED, "");
-    check_clients(five, 6, FORECAST_REFUSED, "pool-too-small");
-    check_clients(five, 6, FORECAST_UNTIL_BOOT, "pool-too-small");
-    check_clients(five, 6, FORECAST_MOVES, "");
-    check_clients(moved, 5, FORECAST_REFUSED, "");
-    check_clients(moved, 6, FORECAST_REFUSED, "pool-too-small");
+    check4(USUAL, LAN("", RANGE(13, 18, ""), GOOD), "");
+    check4(USUAL, LAN("", RANGE(13, 17, ""), GOOD), "pool-too-small");
+    check4(USUAL, LAN("on-move: keep, ", RANGE(13, 17, ""), GOOD), "pool-too-small");
+    check4(USUAL, LAN("", RANGE(50, 55, ""), GOOD), "");
+    check4(USUAL, LAN("", RANGE(50, 54, ""), GOOD), "pool-too-small");
 }
 
-TEST(a_few_clients_may_be_blocked_but_none_may_lose_its_subnet)
+TEST(a_class_must_not_take_the_service_from_clients_that_it_does_not_name)
 {
-    static const char other[] = "networks: [{name: other, subnets: [{subnet: 10.1.0.0/24}]}]";
+#define LISTED(last) "hw-address-prefix: '02:00:00:00:00:0" #last "'"
+    check4(USUAL, CLASS(PHONES, "") FOR_CLASS, "clients-unserved");
+    check4(USUAL, CLASS(PHONES, ", block: yes") USUAL, "clients-unserved");
+    check4(USUAL, CLASS("vendor-class: none", ", block: yes") USUAL, "");
+    check4(USUAL, CLASS(LISTED(1), ", block: yes") USUAL, "");
+    check4(CLASS(LISTED(1), "") FOR_CLASS, CLASS(LISTED(2), "") FOR_CLASS, "");
+    check4(
+        USUAL, "networks: [{name: other, subnets: [{subnet: 10.1.0.0/24}]}]", "clients-unserved");
+}
 
-    check_clients(USUAL, 3, FORECAST_DROPPED, "");
-    check_clients(USUAL, 4, FORECAST_DROPPED, "clients-unserved");
-    check_clients(other, 0, FORECAST_DROPPED, "");
-    check_clients(other, 1, FORECAST_DROPPED, "clients-unserved");
+TEST(a_class_that_a_lease_does_not_show_has_only_the_clients_of_its_pools)
+{
+#define UNSHOWN "architecture: 7"
+    check4(USUAL, CLASS(UNSHOWN, "") FOR_CLASS, "clients-unserved");
+    check4(USUAL, CLASS(UNSHOWN, ", block: yes") USUAL, "");
+    check4(
+        CLASS(UNSHOWN, "") FOR_CLASS, CLASS(UNSHOWN, ", block: yes") FOR_CLASS, "clients-unserved");
+}
+
+TEST(a_client_keeps_its_options_wherever_they_come_from)
+{
+#define DNS       "domain-name-servers: 10.0.0.2"
+#define ROUTER    ", options: {routers: 10.0.0.1}"
+#define NO_ROUTER ", options: {routers: {send: no}}"
+    check4(CLASS(PHONES, ROUTER) LAN("", POOL, DNS), LAN("", POOL, DNS), "option-lost");
+    check4(USUAL, LAN("", RANGE(10, 19, ROUTER), DNS), "");
+    check4(USUAL, LAN("", RANGE(50, 59, ROUTER), DNS), "");
+    check4(USUAL, LAN("on-move: keep, ", RANGE(50, 59, ROUTER), DNS), "option-lost");
+    check4(USUAL, CLASS(PHONES, NO_ROUTER) USUAL, "");
+    check4(
+        CLASS("vendor-class: x", NO_ROUTER) USUAL, CLASS(PHONES, NO_ROUTER) USUAL, "option-lost");
+    check4(USUAL, CLASS(LISTED(1), ", options: {routers: 10.9.9.1}") USUAL, "value-cannot-work");
+}
+
+TEST(a_reservation_names_its_client_unless_it_goes_with_its_subnet)
+{
+    check4(HOSTS(HOST(0, 10, "") HOST(1, 11, "")), HOSTS(HOST(0, 10, "")), "");
+    check4(
+        HOSTS(HOST(0, 10, "")),
+        "networks: [{name: lan, subnets: [{subnet: 10.1.0.0/24}]}]",
+        "clients-unserved");
+}
+
+TEST(the_clients_of_ipv6_are_judged_alike)
+{
+#define LAN6(prefix, pool, more)                                                                \
+    "networks: [{name: lan, ipv6: {subnets: [{subnet: '" prefix "', pools: [{" pool "}]}]" more \
+    "}}]"
+#define HOME  "2001:db8::/64"
+#define POOL6 "range: '::10-::19'"
+#define DNS6  ", options: {dns-servers: '2001:db8::53'}"
+    static const char usual[] = LAN6(HOME, POOL6, DNS6);
+
+    check6(usual, LAN6("2001:db8:1::/64", POOL6, DNS6), "");
+    check6(usual, LAN6(HOME, "range: '::13-::18'", DNS6), "");
+    check6(usual, LAN6(HOME, "range: '::13-::17'", DNS6), "pool-too-small");
+    check6(usual, LAN6(HOME, POOL6, ""), "option-lost");
+    check6(usual, LAN6(HOME, POOL6, ", options: {dns-servers: {send: no}}"), "");
+    check6(usual, CLASS(PHONES, "") LAN6(HOME, POOL6 ", classes: [c]", DNS6), "clients-unserved");
+    check6(usual, CLASS(PHONES, ", block: yes") LAN6(HOME, POOL6, DNS6), "clients-unserved");
+    check6(usual, CLASS(LISTED(1), ", block: yes") LAN6(HOME, POOL6, DNS6), "");
+    check6(usual, USUAL, "clients-unserved");
 }

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "base/reader.h"
 #include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/option.h"
@@ -114,23 +113,6 @@ static void add_zone(struct choice *c, const struct choose_facts *f)
     }
 }
 
-/* Returns whether the classless static @routes include a default route. Each route has a prefix
- * length, the significant octets of the destination, and a gateway. */
-static bool has_default_route(struct bytes routes)
-{
-    struct reader r = reader_of(routes);
-
-    while (r.rest.n > 0) {
-        const uint8_t width = reader_u8(&r);
-
-        if (width == 0) {
-            return true;
-        }
-        (void)reader_take(&r, (width + 7u) / 8 + 4);
-    }
-    return false;
-}
-
 /* Completes classless static routes by a default route through the first router, because a client
  * that gets them ignores `routers` (RFC 3442). */
 static void add_default_route(struct choice *c)
@@ -140,7 +122,7 @@ static void add_default_route(struct choice *c)
     struct writer w = writer_of(c->routes, sizeof c->routes);
 
     if (routes == nullptr || routers == nullptr || routers->value.n < 4 ||
-        has_default_route(routes->value)) {
+        scopes_has_default_route(routes->value)) {
         return;
     }
     writer_bytes(&w, routes->value);

@@ -12,7 +12,8 @@ constexpr int DATAGRAM_MAX = 2048;
 constexpr int ELAPSED_MS = 60000; /* assume that the client has retried past every threshold */
 
 static_assert(
-    DATAGRAM_MAX > MESSAGE_HEADER_SIZE + CLIENT_KEY_MAX + 2 * CLASS_TEXT_MAX + AGENT_INFO_MAX + 64,
+    DATAGRAM_MAX > MESSAGE_HEADER_SIZE + CLIENT_KEY_MAX + 2 * CLASS_TEXT_MAX + HOSTNAME_MAX +
+                       AGENT_INFO_MAX + 64,
     "all that a lease remembers fits");
 
 static void write_option(struct writer *w, uint8_t code, struct bytes value)
@@ -41,6 +42,7 @@ static struct bytes datagram_of(const struct lease *l, uint8_t out[DATAGRAM_MAX]
     if (l->client_key.n >= 2) {
         write_option(&w, OPTION_CLIENT_IDENTIFIER, l->client_key);
     }
+    write_option(&w, OPTION_HOST_NAME, l->client_hostname.n > 0 ? l->client_hostname : l->hostname);
     write_option(&w, OPTION_VENDOR_CLASS, l->vendor_class);
     write_option(&w, OPTION_USER_CLASS, l->user_class);
     write_option(&w, OPTION_AGENT_INFO, l->agent_info);
@@ -163,6 +165,54 @@ static enum forecast_fate fate_in(
     return ip4_is_any(*ret_to) ? FORECAST_REFUSED : FORECAST_MOVES;
 }
 
+static bool is_sure(const struct client_classes *classes)
+{
+    return class_set_count(&classes->sure) == class_set_count(&classes->possible);
+}
+
+/* The REQUEST of a lease's client. Its members point to each other. */
+struct rebuilt {
+    uint8_t datagram[DATAGRAM_MAX];
+    struct message message;
+    struct request request;
+    struct scope scope;
+    struct decide_facts facts;
+    struct client_classes classes;
+};
+
+/* Fills in @r. Returns false if the request would reach no network. */
+static bool rebuild(
+    const struct impact_links *links,
+    const struct forecast_context *context,
+    const struct lease *lease,
+    struct rebuilt *r)
+{
+    const struct arrival arrival = arrival_of(links, context, lease->address);
+    struct request *request = &r->request;
+    enum reason reason = REASON_COUNT;
+
+    if (message_parse(&r->message, datagram_of(lease, r->datagram)) != 0 ||
+        request_of(&r->message, (struct request_origin){ .was_unicast = false }, request) != 0 ||
+        !scope_of(context->map, &arrival, request, &r->scope, &reason)) {
+        return false;
+    }
+    scope_know_client(&r->scope, context->level, request);
+    request->kind = speaks_bootp(context, lease) ? REQUEST_BOOTP : request->kind;
+    r->facts = (struct decide_facts){
+        .request = request,
+        .scope = &r->scope,
+        .map = context->map,
+        .leases = context->leases,
+        .level = context->level,
+        .now = context->now,
+        .elapsed_ms = ELAPSED_MS,
+        .share = { 0, 1 },
+    };
+    request->is_displaced = client_is_displaced(&r->facts, lease->address);
+    r->classes = client_classes_of(context->map, &r->scope, request, request->relay, true);
+    return true;
+}
+
 /* Returns the fate of @lease, or FORECAST_BY_CLASS if that depends on classes which the stored
  * lease does not show. */
 static enum forecast_fate forecast_lease(
@@ -171,38 +221,17 @@ static enum forecast_fate forecast_lease(
     const struct lease *lease,
     struct ip4 *ret_to)
 {
-    uint8_t datagram[DATAGRAM_MAX];
-    const struct arrival arrival = arrival_of(data, context, lease->address);
-    struct message message;
-    struct request request;
-    struct scope scope;
-    struct client_classes classes;
-    enum reason reason = REASON_COUNT;
-    enum forecast_fate fate = FORECAST_DROPPED;
+    struct rebuilt r;
 
-    if (message_parse(&message, datagram_of(lease, datagram)) != 0 ||
-        request_of(&message, (struct request_origin){ .was_unicast = false }, &request) != 0 ||
-        !scope_of(context->map, &arrival, &request, &scope, &reason)) {
+    if (!rebuild(data, context, lease, &r)) {
         return FORECAST_DROPPED;
     }
-    scope_know_client(&scope, context->level, &request);
-    request.kind = speaks_bootp(context, lease) ? REQUEST_BOOTP : request.kind;
 
-    const struct decide_facts facts = {
-        .request = &request,
-        .scope = &scope,
-        .map = context->map,
-        .leases = context->leases,
-        .level = context->level,
-        .now = context->now,
-        .elapsed_ms = ELAPSED_MS,
-        .share = { 0, 1 },
-    };
+    const enum forecast_fate fate = fate_in(&r.facts, &r.classes.sure, ret_to);
 
-    request.is_displaced = client_is_displaced(&facts, lease->address);
-    classes = client_classes_of(context->map, &scope, &request, request.relay, true);
-    fate = fate_in(&facts, &classes.sure, ret_to);
-    return fate == fate_in(&facts, &classes.possible, ret_to) ? fate : FORECAST_BY_CLASS;
+    return is_sure(&r.classes) || fate == fate_in(&r.facts, &r.classes.possible, ret_to)
+               ? fate
+               : FORECAST_BY_CLASS;
 }
 
 /* A blocked client is reported as unaffected, because blocks are not part of the settings. */
@@ -217,4 +246,90 @@ enum forecast_fate impact_of(
         network_map_is_address_blocked(context->map, lease->address);
 
     return is_blocked ? FORECAST_STAYS : forecast_lease(data, context, lease, ret_to);
+}
+
+struct outlook impact_outlook_at(const struct network_map *map, struct ip4 address)
+{
+    struct outlook o = { .way = OUTLOOK_KEEPS };
+    const struct subnet *subnet = network_map_subnet_of(map, address, &o.network);
+    const struct pool *pool = subnet == nullptr ? nullptr : subnet_pool_of(subnet, address);
+
+    if (subnet != nullptr) {
+        o.place = (struct outlook_place){ .of_subnet = &subnet->options, .subnet = subnet };
+    }
+    if (pool == nullptr) {
+        return o;
+    }
+    o.place.pool = &pool->classes;
+    o.place.of_pool = &pool->options;
+    if (network_map_reservation_of_address(map, address) == nullptr &&
+        !network_map_is_named(map, address) && !network_map_is_address_blocked(map, address)) {
+        o.way = OUTLOOK_IN_POOL;
+    }
+    return o;
+}
+
+/* Sets the reservations of @o. One that has no place yet gets the first that it has in a subnet. */
+static void find_reservations(const struct rebuilt *r, struct outlook *o)
+{
+    const struct client_identity client = decide_identity(&r->request);
+
+    if (!decide_has_reservation(r->facts.map, &r->request)) {
+        return;
+    }
+    o->reservation = o->global = network_map_global_reservation(r->facts.map, &client);
+    for (unsigned i = 0; i < r->scope.n && o->reservation == o->global; i++) {
+        if (o->place.subnet == nullptr || o->place.subnet == r->scope.subnets[i]) {
+            o->home = r->scope.subnets[i];
+            o->reservation = decide_reservation(r->facts.map, o->home, &r->request);
+        }
+    }
+}
+
+static struct class_set classes_of(
+    const struct forecast_context *context, const struct lease *lease, const struct rebuilt *r)
+{
+    if (is_sure(&r->classes)) {
+        return r->classes.sure;
+    }
+
+    const struct outlook was = impact_outlook_at(context->before, lease->address);
+
+    return outlook_classes(
+        context,
+        was.way == OUTLOOK_IN_POOL ? was.place.pool : nullptr,
+        client_classes_of(context->map, &r->scope, &r->request, r->request.relay, false).sure,
+        &r->classes.possible);
+}
+
+struct outlook impact_outlook(
+    const struct impact_links *links,
+    const struct forecast_context *context,
+    const struct lease *lease)
+{
+    struct outlook o = { .way = OUTLOOK_NEEDS_POOL };
+    struct ip4 to = IP4_ANY;
+    struct rebuilt r;
+
+    if (!rebuild(links, context, lease, &r)) {
+        return (struct outlook){ .way = OUTLOOK_UNANSWERED };
+    }
+    r.facts.classes = classes_of(context, lease, &r);
+
+    const enum forecast_fate fate = fate_in(&r.facts, &r.facts.classes, &to);
+
+    to = fate == FORECAST_UNTIL_BOOT ? awaited_at(&r.facts) : to;
+    if (fate == FORECAST_DROPPED) {
+        return (struct outlook){ .way = OUTLOOK_UNANSWERED };
+    }
+    if (fate == FORECAST_STAYS) {
+        o = impact_outlook_at(context->map, lease->address);
+    } else if (!ip4_is_any(to)) {
+        o.way = OUTLOOK_MOVES;
+        o.place = impact_outlook_at(context->map, to).place;
+    }
+    o.network = r.scope.network;
+    o.classes = r.facts.classes;
+    find_reservations(&r, &o);
+    return o;
 }

@@ -1,7 +1,7 @@
 #ifndef SERVER_POLICY_V4_IMPACT_H
 #define SERVER_POLICY_V4_IMPACT_H
 
-#include "storage/state/forecast.h"
+#include "server/dhcp/policy/outlook.h"
 
 /*
  * Forecasts what new settings would do to a DHCPv4 lease when its client next renews.
@@ -29,5 +29,14 @@ enum forecast_fate impact_of(
     const struct forecast_context *context,
     const struct lease *lease,
     struct ip4 *ret_to);
+
+/* Returns the outlook of the client of @lease under context->map. @links is as above. */
+struct outlook impact_outlook(
+    const struct impact_links *links,
+    const struct forecast_context *context,
+    const struct lease *lease);
+
+/* Returns the outlook of any client that keeps @address, without its classes and reservations. */
+struct outlook impact_outlook_at(const struct network_map *map, struct ip4 address);
 
 #endif

@@ -78,12 +78,11 @@ uint16_t classify6_code_of(const struct class_term *t)
     return t->kind == TERM_OPTION6 ? (uint16_t)t->number : 0;
 }
 
-static bool relay_matches(const struct class_term *t, const struct relay_chain *e)
+static bool link_matches(const struct class_term *t, struct ip6 link)
 {
     struct ip6 a;
 
-    return e->n > 0 && ip6_from_bytes(t->value, &a) &&
-           prefix6_contains(prefix6_of(a, t->number), relay_chain_link(e));
+    return ip6_from_bytes(t->value, &a) && prefix6_contains(prefix6_of(a, t->number), link);
 }
 
 static bool matches(const void *facts, const struct class_term *t)
@@ -98,7 +97,9 @@ static bool matches(const void *facts, const struct class_term *t)
         return classify_value_matches(t, hardware_address(&c->hardware));
     }
     if (t->kind == TERM_RELAY6) {
-        return relay_matches(t, &c->message->relay_chain);
+        const struct relay_chain *chain = &c->message->relay_chain;
+
+        return chain->n > 0 && link_matches(t, relay_chain_link(chain));
     }
     if (t->kind == TERM_OPTION6 && t->number == 0) {
         return true;
@@ -118,7 +119,7 @@ static bool is_omitted(const void *facts, const struct class_term *t)
            relay_chain_option(&m->relay_chain, code).at == nullptr;
 }
 
-struct class_set classify6_client(
+static struct classify_facts facts_of(
     const struct settings *settings, const struct client6_facts *client)
 {
     struct classify_facts facts = {
@@ -136,5 +137,79 @@ struct class_set classify6_client(
     if (client->global != nullptr) {
         classify_add_given(settings, client->global, &facts.given);
     }
+    return facts;
+}
+
+struct class_set classify6_client(
+    const struct settings *settings, const struct client6_facts *client)
+{
+    const struct classify_facts facts = facts_of(settings, client);
+
+    return classify_client(settings, &facts);
+}
+
+/* --- the client of a lease --- */
+
+/* Returns the value of the option @code as far as @l stores it, or nothing. */
+static struct bytes remembered_option(const struct lease6 *l, uint16_t code)
+{
+    const struct {
+        uint16_t code;
+        struct bytes value;
+    } stored[] = {
+        { OPTION6_CLIENT_ID,     l->client.duid          },
+        { OPTION6_VENDOR_CLASS,  l->vendor_class         },
+        { OPTION6_USER_CLASS,    l->user_class           },
+        { OPTION6_INTERFACE_ID,  l->client.interface_id  },
+        { OPTION6_REMOTE_ID,     l->client.remote_id     },
+        { OPTION6_SUBSCRIBER_ID, l->client.subscriber_id },
+        { OPTION6_RELAY_ID,      l->client.relay_id      },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(stored); i++) {
+        if (stored[i].code == code && stored[i].value.n > 0) {
+            return stored[i].value;
+        }
+    }
+    return (struct bytes){};
+}
+
+static bool lease_matches(const void *facts, const struct class_term *t)
+{
+    const struct lease6 *l = ((const struct client6_facts *)facts)->lease;
+    const uint16_t code = classify6_code_of(t);
+
+    if (t->kind == TERM_HARDWARE ||
+        (t->kind == TERM_LOCAL && l->client.hw_type == HARDWARE_ETHERNET)) {
+        return classify_value_matches(t, l->client.hw_address);
+    }
+    if (t->kind == TERM_RELAY6) {
+        return l->relay.n > 0 && link_matches(t, l->client.link_address);
+    }
+    return (t->kind == TERM_OPTION6 && t->number == 0) ||
+           value_matches(t, code, remembered_option(l, code));
+}
+
+/* A lease has only the first of several vendor or user classes. */
+static bool is_forgotten(const void *facts, const struct class_term *t)
+{
+    const uint16_t code = classify6_code_of(t);
+
+    return (t->kind == TERM_ARCHITECTURE || (code != 0 && code != OPTION6_CLIENT_ID)) &&
+           !lease_matches(facts, t);
+}
+
+struct class_set classify6_remembered(
+    const struct settings *settings,
+    const struct client6_facts *client,
+    struct class_set *ret_possible)
+{
+    struct classify_facts facts = facts_of(settings, client);
+
+    facts.matches = lease_matches;
+    facts.is_omitted = is_forgotten;
+    facts.earlier = &(const struct class_set){};
+    (void)classify_sure(settings, &facts, ret_possible);
+    facts.earlier = nullptr;
     return classify_client(settings, &facts);
 }

@@ -3,6 +3,7 @@
 
 #include "proto/dhcp6/message.h"
 #include "server/dhcp/policy/classify.h"
+#include "storage/lease6/lease.h"
 
 /*
  * Finds the classes of a DHCPv6 client. Pure.
@@ -12,7 +13,8 @@
  */
 struct client6_facts {
     const struct message6 *message;
-    struct hardware hardware; /* n == 0: unknown */
+    struct hardware hardware;   /* n == 0: unknown */
+    const struct lease6 *lease; /* takes the place of those two in classify6_remembered() */
     const struct network *network;
     const struct reservation *reservation; /* the client's in that network, or nullptr */
     const struct reservation *global;      /* the global one that it overrides, or nullptr */
@@ -23,6 +25,13 @@ struct client6_facts {
 /* Returns the classes that @client is in. */
 struct class_set classify6_client(
     const struct settings *settings, const struct client6_facts *client);
+
+/* Returns the classes that @client would be in if it sent only what its lease stores.
+ * *@ret_possible gets all that it may be in. */
+struct class_set classify6_remembered(
+    const struct settings *settings,
+    const struct client6_facts *client,
+    struct class_set *ret_possible);
 
 /* Returns the DHCPv6 option code that the term @t tests, or 0 if there is none. */
 uint16_t classify6_code_of(const struct class_term *t);

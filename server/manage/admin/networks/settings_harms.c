@@ -2,39 +2,10 @@
 
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/networks/settings_warnings.h"
+#include "server/manage/review/affected.h"
 #include "server/manage/review/harms.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
-
-struct evaluation {
-    struct link_forecast *links;
-    struct harms_count count;
-};
-
-static enum forecast_fate evaluate(
-    void *data,
-    const struct forecast_context *context,
-    const struct lease *lease,
-    struct ip4 *ret_to)
-{
-    return link_forecast_impact(((struct evaluation *)data)->links, context, lease, ret_to);
-}
-
-/* The forecast also calls a client dropped that is blocked already. */
-static void observe(
-    void *data,
-    const struct forecast_context *context,
-    const struct lease *lease,
-    enum forecast_fate fate)
-{
-    struct forecast_context now = *context;
-    struct ip4 to = IP4_ANY;
-
-    now.map = context->before;
-    if (fate != FORECAST_DROPPED || evaluate(data, &now, lease, &to) != FORECAST_DROPPED) {
-        harms_count_add(&((struct evaluation *)data)->count, context, lease, fate);
-    }
-}
 
 static bool add_outdated(json_t *harms, const struct outdated *outdated)
 {
@@ -56,17 +27,19 @@ bool settings_trial_run(
     struct settings_trial *ret_trial)
 {
     struct forecast *f = &ret_trial->forecast;
-    struct evaluation e = { .links = &ret_trial->links };
+    struct link_forecast *links = &ret_trial->links;
+    struct affected *affected = nullptr;
     char detail[CALL_DETAIL_MAX] = "";
 
     *ret_trial = (struct settings_trial){ .harms = json_array() };
     arena_init(&f->arena);
-    change.observe = observe;
-    if (!link_forecast_init(request, answer, e.links)) {
+    if (!link_forecast_init(request, answer, links) ||
+        affected_new(&affected, &links->links, false) != 0) {
         return false;
     }
+    change.observer = affected_observer(affected);
 
-    const int r = forecast_run_change(request->database, change, evaluate, &e, f);
+    const int r = forecast_run_change(request->database, change, link_forecast_impact, links, f);
     json_t *harms = ret_trial->harms;
 
     if (r == FORECAST_CONFLICT) {
@@ -81,9 +54,9 @@ bool settings_trial_run(
     const bool is_done = r == 0 && add_outdated(harms, outdated) &&
                          harms_of_settings(harms, f->kept, f->map) &&
                          settings_warnings_add_harms(request, answer, f, change.rows, harms) &&
-                         harms_of_clients(harms, f, &e.count);
+                         affected_judge(affected, harms);
 
-    harms_count_deinit(&e.count);
+    (void)affected_free(affected);
     return is_done;
 }
 

@@ -8,6 +8,7 @@
 #include "base/ip.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/undo.h"
+#include "server/manage/admin/reservations/block_review.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 
@@ -290,7 +291,7 @@ static unsigned size_of_batch(unsigned n_left)
     return n_left < BATCH_MAX ? n_left : BATCH_MAX;
 }
 
-bool block_set_check(
+static bool check_rows(
     const struct http_request *request,
     struct http_answer *answer,
     const struct block_change *changes,
@@ -310,13 +311,24 @@ bool block_set_check(
     return passes;
 }
 
+bool block_set_check(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct block_change *changes,
+    unsigned n)
+{
+    return check_rows(request, answer, changes, n) &&
+           block_review_allows(request, answer, changes, n);
+}
+
 json_t *block_set_run(
     const struct http_request *request,
     struct http_answer *answer,
     const struct block_change *changes,
     unsigned n)
 {
-    if (n > BATCH_MAX && !block_set_check(request, answer, changes, n)) {
+    if ((n > BATCH_MAX && !check_rows(request, answer, changes, n)) ||
+        !block_review_allows(request, answer, changes, n)) {
         return nullptr;
     }
 

@@ -1,6 +1,7 @@
 #include "server/manage/admin/reservations/change_calls.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/array.h"
 #include "proto/level.h"
@@ -12,6 +13,7 @@
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/node_hosts.h"
+#include "server/manage/review/naming.h"
 #include "storage/settings/reservation_batch.h"
 #include "storage/store6.h"
 
@@ -207,6 +209,56 @@ static const char *note_of_values(const struct trial *t, const struct operator_r
     return found.n == 0 ? nullptr : bulk_sentence(&t->call->arena, "%s", first.text);
 }
 
+constexpr int FAULTS_MAX = 4;
+
+/* Returns a fault of @fresh that @former, which may be all zero, does not have; or nullptr. */
+static const char *new_fault_of(
+    const struct trial *t,
+    const struct operator_reservation *former,
+    const struct operator_reservation *fresh)
+{
+    struct settings_problem old[FAULTS_MAX], now[FAULTS_MAX];
+    struct problem_list had = { .problems = old, .max = FAULTS_MAX };
+    struct problem_list has = { .problems = now, .max = FAULTS_MAX };
+
+    subnet_notes_faults_of_reservation(&has, t->map, fresh);
+    subnet_notes_faults_of_reservation(&had, t->map, former);
+    for (unsigned i = 0; i < has.n && i < FAULTS_MAX; i++) {
+        bool is_new = true;
+
+        for (unsigned k = 0; k < had.n && k < FAULTS_MAX; k++) {
+            is_new = is_new && strcmp(now[i].text, old[k].text) != 0;
+        }
+        if (is_new) {
+            return bulk_sentence(&t->call->arena, "%s", now[i].text);
+        }
+    }
+    return nullptr;
+}
+
+/* Notes in @d what the review needs to know of its new value @fresh, which may be all zero. */
+static void prepare_review(
+    const struct trial *t, struct draft *d, const struct operator_reservation *fresh)
+{
+    const struct reservation *value = &fresh->value;
+    const struct operator_reservation *row =
+        reservation_table_find(operator_reservations(store_map(t->sources->store)), d->change.id);
+    struct operator_reservation former = { .subnet_id = d->change.former.subnet_id };
+
+    if (row != nullptr) {
+        former = *row;
+    } else if (d->change.former.encoded.n > 0) {
+        former.encoded = d->change.former.encoded;
+        t->call->arena.is_exhausted |=
+            reservation_decode(former.encoded, &t->call->arena, &former.value) != 0;
+    }
+    d->fault = new_fault_of(t, &former, fresh);
+    d->needs_clients = (former.encoded.n > 0 && naming_is_group_reservation(&former.value)) ||
+                       (fresh->encoded.n > 0 && naming_is_group_reservation(value)) ||
+                       (value->is_global &&
+                        subnet_notes_own_gateway(network_map_settings(t->map), value) != nullptr);
+}
+
 static const char *note_of(
     const struct trial *t,
     const struct draft *d,
@@ -312,6 +364,9 @@ static void add_rows(struct trial *t, struct draft *d, const struct lease6_conte
         draft_refuse(d, OUTCOME_UNSUPPORTED, bulk_sentence(&t->call->arena, "%s", v.text));
     }
     d->asked.note = value.encoded.n > 0 ? note_of(t, d, &fresh, context) : nullptr;
+    if (!d->is_skipped) {
+        prepare_review(t, d, &fresh);
+    }
     if (!d->is_skipped && d->change.expected_version != 0) {
         *add_row(t, d) = (struct operator_reservation){ .id = d->change.id,
                                                         .version = d->change.expected_version };

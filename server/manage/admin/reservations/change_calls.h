@@ -23,6 +23,8 @@ struct draft {
 
     bool has_several_macs, had_several_macs; /* the value, and the row that it replaces */
     bool needs_network; /* the value is for IPv6 only, and names none; the lookup adds it */
+    const char *fault;  /* a value that cannot work, and that it brings; from the trial */
+    bool needs_clients; /* only the present clients show whether it is harmful; likewise */
     bool is_new;
     bool is_skipped; /* it is refused, or changes nothing */
 };
@@ -48,10 +50,15 @@ static inline void draft_refuse(struct draft *d, enum outcome outcome, const cha
 extern const struct call_task change_look_up_task;
 extern const struct call_task change_trial_task;
 
-/* Gives each draft that leaves a router's queue behind a note with the router's command. If the set
- * `refuses_harm`, it then returns false with @answer filled in. */
-[[nodiscard]] bool change_queues_allow(
-    const struct change_set *set, struct drafts *drafts, struct http_answer *answer);
+/* Returns whether the tried @drafts pass the review (rows_review.h); if not, @answer is filled in.
+ * @document has the settings that they edit, or is empty. Each draft that leaves a router's queue
+ * behind gets a note with the router's command. */
+[[nodiscard]] bool change_review_allows(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct change_set *set,
+    struct drafts *drafts,
+    struct bytes document);
 
 /*
  * Makes @call propose @drafts, with the new @settings unless that is nullptr. It may refuse some

@@ -74,6 +74,7 @@ static bool call_with_drafts(
     for (unsigned i = 0; at != nullptr && i < r->drafts->n; i++) {
         at[i] = r->drafts->at[i];
         at[i].change.value.encoded = arena_copy(&call->arena, at[i].change.value.encoded);
+        at[i].change.former.encoded = arena_copy(&call->arena, at[i].change.former.encoded);
         at[i].tried.encoded = arena_copy(&call->arena, at[i].tried.encoded);
     }
     call->task = task;
@@ -642,11 +643,17 @@ static json_t *judge_and_propose(struct run *r)
     if (!report(r)) {
         return json_object();
     }
-    if (!change_queues_allow(r->set, r->drafts, r->answer)) {
+    if (edits_settings(r) && !make_settings(r)) {
         return nullptr;
     }
-    if (edits_settings(r)) {
-        return make_settings(r) ? propose(r) : nullptr;
+
+    const struct bytes document = r->file == nullptr ? (struct bytes){} : r->file->encoded;
+
+    if (!change_review_allows(&r->request, r->answer, r->set, r->drafts, document)) {
+        return nullptr;
+    }
+    if (r->file != nullptr) {
+        return propose(r);
     }
     for (unsigned i = 0; i < r->drafts->n; i++) {
         n_skipped += r->drafts->at[i].is_skipped;

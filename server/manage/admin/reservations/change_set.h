@@ -49,9 +49,11 @@ struct change_set {
     bool is_edit_optional; /* if they may not be edited, only the changes in them are refused */
     bool may_split;        /* into a command each, if no one command fits; CALL_ITEMS_MAX at most */
     bool refuses_harm;     /* a queue that stays behind is a refusal, and not only a note */
-    bool is_single;        /* the request is about one reservation */
-    bool is_import;        /* all additions are one event, which names `import_file` */
+    bool is_reviewed; /* as part of a larger change; a caller reviews new `settings` in any case */
+    bool is_single;   /* the request is about one reservation */
+    bool is_import;   /* all additions are one event, which names `import_file` */
     struct bytes import_file;
+    json_t **ret_effect; /* gets what happens to the clients (rows_review.h); may be nullptr */
     struct arena *arena;
 
     /* results */
@@ -61,8 +63,8 @@ struct change_set {
 
 /*
  * Judges the changes, and applies them unless one is refused or it is a dry run. Returns nullptr,
- * with @answer filled in, if the set as a whole fails. Otherwise returns a new object. If the set
- * was applied, that is the response to a change, with its `undo` (common/undo.h),
+ * with @answer filled in, if the whole set fails or is harmful. Otherwise returns a new object.
+ * If the set was applied, that is the response to a change, with its `undo` (common/undo.h),
  * `settings_version` if there is a new one, and `settings_file` if a file lacks it.
  */
 json_t *change_set_run(

@@ -71,6 +71,7 @@ static bool run_set(
     set.changes = arena_array(&arena, n, sizeof *set.changes);
     set.n = n;
     set.arena = &arena;
+    set.is_reviewed = true;
 
     bool goes_on = values != nullptr && set.changes != nullptr;
 

@@ -442,7 +442,8 @@ int ctl_send(
     }
     if (line->values[CTL_OPTION_FORCE] != nullptr &&
         (request->route == REQUEST(put_reservation) ||
-         request->route == REQUEST(delete_reservation))) {
+         request->route == REQUEST(delete_reservation) ||
+         request->route == REQUEST(add_reservation) || request->route == REQUEST(put_block))) {
         (void)snprintf(
             query,
             sizeof query,

@@ -68,11 +68,12 @@ static int send_file(struct csv_import *in, bool is_dry_run)
     (void)snprintf(
         query,
         sizeof query,
-        "dry-run=%s%s%s%s%s",
+        "dry-run=%s%s%s%s%s%s",
         is_dry_run ? "yes" : "no",
         has(in, CTL_OPTION_PARTIAL) ? "&partial=yes" : "",
         has(in, CTL_OPTION_UPDATE) ? "&update=yes" : "",
         has(in, CTL_OPTION_PRUNE) ? "&prune=yes" : "",
+        has(in, CTL_OPTION_FORCE) ? "&force=yes" : "",
         has(in, CTL_OPTION_EDIT_SETTINGS) ? "&edit-settings=yes" : "");
     if (!ctl_add_where(in->line, query, sizeof query)) {
         return CTL_USAGE;

@@ -109,8 +109,13 @@ static char *body_of(const struct import_run *run)
     return text;
 }
 
-static int post_chunk(struct import_run *run, const char *query)
+static int post_chunk(struct import_run *run, const char *how)
 {
+    const bool is_forced = run->line->values[CTL_OPTION_FORCE] != nullptr;
+    char query[sizeof "dry-run=yes&force=yes"];
+
+    (void)snprintf(query, sizeof query, "%s%s", how, is_forced ? "&force=yes" : "");
+
     struct node_request request = {
         .socket = ctl_socket(run->line),
         .route = REQUEST(import_reservations),
@@ -357,7 +362,7 @@ static int import_all(struct import_run *run)
     if (run->counts.n_new == 0) {
         return finish(run, true);
     }
-    exit = each(run, is_partial ? "partial=yes" : "");
+    exit = each(run, is_partial ? "partial=yes" : "partial=no");
     if (exit != CTL_DONE) {
         return exit;
     }

@@ -15,8 +15,9 @@
 #include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
 
-/* Each import takes what it can. */
-static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "" };
+/* Each import takes what it can, also a value that cannot work: the old server gave it too. */
+static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "",
+                                         .values[CTL_OPTION_FORCE] = "" };
 
 int old_files_recognise(struct old_files *f, const struct ctl_line *asked)
 {
