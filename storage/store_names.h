@@ -72,6 +72,9 @@ struct name_probe {
      * reason to move it. Such addresses are in the client's network. */
     bool is_unrelated;
     bool is_renewal; /* the client already had the lease and requested this name */
+    /* The client has got its name back. Only its own address is probed, to learn whether it answers
+     * probes when it is there, and no name moves. */
+    bool is_return;
     unsigned n_owners;
     struct ip owners[NAME_ADDRESSES_MAX]; /* the addresses to probe */
     /* For each IPv6 address in `owners`, the index of an IPv4 address on the same interface, whose

@@ -47,7 +47,7 @@ constexpr int NAME_ID_MAX = 1 + CLIENT_KEY_MAX;
 
 #define NAME_NUMBERS                                                            \
     uint64_t version;           /* unique; increases in log order, from 1 */    \
-    struct instant since;       /* when the address got this name */            \
+    struct instant since;       /* when the address first got this name */      \
     struct instant waits_since; /* since when `dns` is NAME_DNS_WAITS */        \
     uint32_t number;            /* 1: no suffix; 2: the suffix "-2" */          \
     uint32_t lease_slot;        /* lease_table_number() of the lease, or 0 */   \

@@ -1,5 +1,3 @@
-#include <stdio.h>
-
 #include "base/own.h"
 #include "storage/lease/name.h"
 #include "storage/state/apply_event.h"
@@ -219,21 +217,22 @@ static enum outcome check_operator_request(
     return n - ret_losers->n < NAME_ADDRESSES_MAX ? OUTCOME_DONE : OUTCOME_LIMITED;
 }
 
-static int record_moved(
-    const struct apply_context *a, const struct name_candidate *c, const struct losers *from)
+/* Lets no client that has lost the name of @like take it back: an operator has decided. Such rows
+ * have no index, and the order in which they change does not matter. */
+static int end_claims(const struct apply_context *a, const struct name_row *like)
 {
-    char fields[EVENT_TEXT_MAX];
+    uint64_t cursor = 0;
+    struct name_row row;
+    int r = 0;
 
-    (void)snprintf(
-        fields,
-        sizeof fields,
-        "name=%.*s.%.*s address=%s%s%s",
-        BYTES_ARG(c->row.label),
-        BYTES_ARG(c->row.zone),
-        IP_TEXT(c->address),
-        from->n == 0 ? "" : " from=",
-        from->n == 0 ? "" : IP_TEXT(from->at[0]));
-    return apply_record_event(a, "name-moved", fields);
+    while (r == 0 && name_table_next(a->s->names.table, &cursor, &row)) {
+        if (row.state == NAME_SILENT && row.source == NAME_OF_CLIENT &&
+            bytes_equal(row.label, like->label) && bytes_equal(row.zone, like->zone)) {
+            row.since = a->now;
+            r = names_change(a->s, &row);
+        }
+    }
+    return r;
 }
 
 /* Gives the name in the command to the host of @c, whose `row` must reflect the stored row. */
@@ -270,12 +269,13 @@ static int move_name(
         }
     }
     if (!is_own || losers->n > 0) {
-        r = record_moved(a, c, losers);
+        r = naming_record_moved(a, &c->row, losers->n == 0 ? IP_NONE : losers->at[0]);
     }
     for (unsigned i = 0; r == 0 && t->version == 0 && i < losers->n; i++) {
         r = naming_revive(a, losers->at[i]);
     }
-    return r;
+    return r == 0 && t->version == 0 && a->level >= LEVEL_OF_NAME_RETURNS ? end_claims(a, &c->row)
+                                                                          : r;
 }
 
 /* Copies into @c the fields that only the stored row has. */

@@ -501,7 +501,12 @@ static bool make_probe(
         .label = label_pack(label),
         .is_own = pending->is_own,
         .is_renewal = pending->is_renewal,
+        .is_return = pending->is_return,
     };
+    if (pending->is_return) {
+        probe->owners[probe->n_owners++] = c.address;
+        return true;
+    }
     for (unsigned i = 0; i < n; i++) { /* IPv4 addresses come first */
         if (pending->is_own ? name_candidate_should_probe(&c, &rows[i], pending)
                             : rows[i].source == NAME_OF_CLIENT) {

@@ -37,7 +37,7 @@ struct name_head {
 struct pending_probe {
     uint64_t version;
     struct instant at;
-    bool is_own, is_renewal;
+    bool is_own, is_renewal, is_return;
 };
 
 struct store_names {

@@ -18,6 +18,10 @@
  * has no name until its client's next Bind. In this way a lease can also lose the name that its
  * client's reservation gave it.
  *
+ * A client that has lost its name in this way may only have slept. So that Bind takes the name back
+ * from a host that has got it later, which gets a numbered one. The SILENT row ends with its lease,
+ * and its `since` says who was first.
+ *
  * A reserved name moves with its host. A reserved address without a lease does not have the name
  * while a lease of that host has it in the same network and family. An IPv6 address loses the name
  * once its IA has got the reserved address in that subnet, although its lease runs on.
@@ -327,6 +331,22 @@ int naming_record_taken(
     return apply_record_event(a, "name-taken", fields);
 }
 
+int naming_record_moved(const struct apply_context *a, const struct name_row *row, struct ip from)
+{
+    char fields[EVENT_TEXT_MAX];
+
+    (void)snprintf(
+        fields,
+        sizeof fields,
+        "name=%.*s.%.*s address=%s%s%s",
+        BYTES_ARG(row->label),
+        BYTES_ARG(row->zone),
+        IP_TEXT(ip_of_bytes(row->address)),
+        from.n == 0 ? "" : " from=",
+        from.n == 0 ? "" : IP_TEXT(from));
+    return apply_record_event(a, "name-moved", fields);
+}
+
 /* --- the name of a client --- */
 
 /* Returns the label that the client wants, from @request or else from its earlier messages. */
@@ -420,7 +440,9 @@ static void queue_probes(
         return;
     }
 
-    const struct pending_probe of_own = { row.version, a->now, true, is_renewal };
+    const struct pending_probe of_own = {
+        .version = row.version, .at = a->now, .is_own = true, .is_renewal = is_renewal
+    };
 
     for (unsigned i = 0, n = name_candidate_other_rows(c, row.label, rows); i < n; i++) {
         if (name_candidate_should_probe(c, &rows[i], &of_own)) {
@@ -429,7 +451,10 @@ static void queue_probes(
         }
     }
     if (row.number > 1 && row.n_refused == 0 && c->names->taken == NAME_TAKEN_FOLLOW) {
-        names_queue_probe(a->s, &(struct pending_probe){ row.version, a->now, false, is_renewal });
+        struct pending_probe of_others = of_own;
+
+        of_others.is_own = false;
+        names_queue_probe(a->s, &of_others);
     }
 }
 
@@ -509,6 +534,95 @@ int naming_revive(const struct apply_context *a, struct ip address)
     return withdraw(a, old);
 }
 
+/* --- a name that goes back --- */
+
+/* Lists the addresses that must give the name of @old back to the client of @c. Returns their
+ * number, which is 0 unless all that have it belong to other hosts that have got it later. */
+static unsigned find_later_owners(
+    struct name_candidate *c,
+    const struct name_row *old,
+    const struct name_request *request,
+    struct ip ret_addresses[NAME_ADDRESSES_MAX])
+{
+    struct name_row rows[NAME_ADDRESSES_MAX];
+    struct name_lease l;
+
+    if (request == nullptr || old == nullptr || old->state != NAME_SILENT ||
+        old->source != NAME_OF_CLIENT || !store_has(c->s, FEATURE_NAME_RETURNS) ||
+        request->wish == NAME_WISH_NONE || c->lease.is_registration ||
+        !bytes_equal(old->wanted, wanted_of(c, old, request)) ||
+        !bytes_equal(old->zone, c->row.zone) || !is_below_limit(c) ||
+        !name_candidate_is_allowed(c, old->label)) {
+        return 0;
+    }
+
+    const unsigned n = name_candidate_other_rows(c, old->label, rows);
+
+    for (unsigned i = 0; i < n; i++) {
+        ret_addresses[i] = ip_of_bytes(rows[i].address);
+        if (rows[i].source != NAME_OF_CLIENT || !instant_before(old->since, rows[i].since) ||
+            bytes_equal(rows[i].machine, old->machine) ||
+            (name_lease_find(c->s, ret_addresses[i], &l) &&
+             name_leases_share_host(&c->lease, &l))) {
+            return 0;
+        }
+    }
+    return n;
+}
+
+/* Has the leader find out whether the client of @c answers probes. If so, it can lose its name
+ * again, as the cable of a laptop must when that leaves its dock. */
+static void queue_probe_of_return(const struct apply_context *a, const struct name_candidate *c)
+{
+    struct name_row row;
+
+    if (name_table_of_address(a->s->names.table, c->row.address, &row)) {
+        names_queue_probe(
+            a->s,
+            &(struct pending_probe){ .version = row.version,
+                                     .at = a->now,
+                                     .is_own = true,
+                                     .is_renewal = true,
+                                     .is_return = true });
+    }
+}
+
+/* Gives the name of @old back to the client of @c, and numbered ones to the @n @owners. */
+static int give_back(
+    const struct apply_context *a,
+    struct name_candidate *c,
+    const struct name_row *old,
+    const struct ip *owners,
+    unsigned n)
+{
+    struct name_copy copy;
+    int r = 0;
+
+    for (unsigned i = 0; i < n; i++) {
+        const struct name_row *row = find(a->s, owners[i], &copy);
+
+        r = row == nullptr ? 0 : naming_silence(a, row);
+        if (r != 0) {
+            return r;
+        }
+    }
+    name_candidate_set(c, old->label, old->number);
+    c->row.wanted = old->wanted;
+    c->row.machine = old->machine;
+    c->row.n_refused = old->n_refused;
+    c->row.since = old->since;
+    r = naming_put(a, &c->row);
+    if (r != 0) {
+        return r;
+    }
+    queue_probe_of_return(a, c);
+    r = naming_record_moved(a, &c->row, owners[0]);
+    for (unsigned i = 0; r == 0 && i < n; i++) {
+        r = naming_revive(a, owners[i]);
+    }
+    return r;
+}
+
 /* --- the name of a reservation --- */
 
 /* Takes the name of @reserved away from clients that do not match the reservation. */
@@ -585,8 +699,14 @@ static int follow(
     if (request == nullptr && stays_silent(&c, old)) {
         return 0;
     }
-    return c.row.source == NAME_OF_CLIENT ? name_client(a, &c, old, request)
-                                          : name_reserved(a, &c, request);
+    if (c.row.source != NAME_OF_CLIENT) {
+        return name_reserved(a, &c, request);
+    }
+
+    struct ip later[NAME_ADDRESSES_MAX];
+    const unsigned n_later = find_later_owners(&c, old, request, later);
+
+    return n_later > 0 ? give_back(a, &c, old, later, n_later) : name_client(a, &c, old, request);
 }
 
 /* Updates the names of the IPv6 addresses that the host of the IPv4 lease of @address has

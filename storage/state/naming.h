@@ -64,6 +64,10 @@ struct packed_label naming_label(const struct store *s, struct ip address);
     struct bytes label,
     const char *owner);
 
+/* Records the event that the address of @row has got its name from @from, which may be IP_NONE. */
+[[nodiscard]] int naming_record_moved(
+    const struct apply_context *a, const struct name_row *row, struct ip from);
+
 /* Starts updating all names after a settings change (in apply_names.c). */
 [[nodiscard]] int naming_follow_settings(const struct apply_context *a);
 

@@ -208,7 +208,8 @@ def test_a_name_moves_only_from_where_nobody_answers(lab, client):
     for name in ("here", "far-here", "far-gone"):  # behind a relay, a silent host may only drop pings
         assert leads_to(lab, name, holders[name].address)
     assert leads_to(lab, "laptop", cable.address, radio.address)
-    assert holders["gone"].renew().options[HOST_NAME] == b"gone-2"
+    assert holders["gone"].renew().options[HOST_NAME] == b"gone"  # it has only slept
+    assert leads_to(lab, "gone", holders["gone"].address) and leads_to(lab, "gone-2", newcomers["gone"].address)
     assert wait_for(lambda: {kind for (kind,) in lab.nodes[1].sql("select kind from events")} >= {"name-taken", "name-moved"})
 
     holders["here"].release()

@@ -126,7 +126,7 @@ static bool conclude(struct inquiry *s)
     }
     conflict->n_owners = n_gone;
     conflict->at = s->began;
-    return n_gone >= (conflict->is_own ? 1 : n_all) &&
+    return !conflict->is_return && n_gone >= (conflict->is_own ? 1 : n_all) &&
            (!s->probes_client || s->found[n_all] == PRESENCE_ANSWERS);
 }
 

@@ -16,7 +16,8 @@
  * Renewals recur, so two rules limit the transfers that they trigger. First, a name's holder is
  * probed at a limited rate. Second, a client that renews after it has lost a name may be one that
  * never answers probes. Until it answers one or gets a new lease, an unanswered probe costs it no
- * name, and it takes none from others.
+ * name, and it takes none from others. Its own name goes back to it without a probe
+ * (storage/state/naming.c).
  *
  * This is best effort, and no reply waits for it: a name that is not moved stays until its lease
  * ends. Main loop only.

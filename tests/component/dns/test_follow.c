@@ -257,7 +257,7 @@ TEST(at_level_4_ipv6_goes_with_ipv4_so_a_machines_own_network_is_not_probed)
     expect(WIFI);
 }
 
-TEST(a_name_moves_once_between_live_machines_that_answer_no_probe)
+TEST(a_name_settles_between_live_machines_that_answer_no_probe)
 {
     for (unsigned i = 0; i < 4; i++) {
         begin(LEVEL_HIGHEST, i % 2 != 0);
@@ -269,11 +269,11 @@ TEST(a_name_moves_once_between_live_machines_that_answer_no_probe)
             bind_to(1, CABLE, RENEWS);
             bind_to(2, WIFI, RENEWS);
         }
-        expect(net.shares_duid ? CABLE ";" WIFI : WIFI);
-        /* Of one machine, each silent address has left once, and has come back for good. */
+        expect(net.shares_duid ? CABLE ";" WIFI : CABLE);
+        /* Each silent address has lost the name once, and has got it back for good. */
         assert_string_equal(
             named_query("SELECT count(*) FROM events WHERE kind = 'name-moved'"),
-            i == 1 ? "2" : "1");
+            i == 3 ? "1" : "2");
     }
 }
 
@@ -319,6 +319,91 @@ TEST(a_name_goes_back_to_a_client_that_answers_again)
     answer_at(CABLE, nullptr);
     bind_to(1, CABLE, RENEWS);
     expect(CABLE);
+}
+
+TEST(a_name_goes_back_from_a_visitor_when_its_first_holder_has_slept)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        const bool has_feature = i < 2;
+
+        begin(has_feature ? LEVEL_OF_NAME_RETURNS : LEVEL_OF_NAME_RETURNS - 1, false);
+        bind_to(1, CABLE, ARRIVES);
+        bind_to(1, CABLE6, ARRIVES);
+        answer_at(WIFI, WIFI6);
+        bind_to(2, WIFI, ARRIVES);
+        bind_to(2, WIFI6, ARRIVES);
+        expect(WIFI ";" WIFI6);
+        named_open_again();
+        new_leader();
+        bind_to(1, i % 2 == 0 ? CABLE : CABLE6, i % 2 == 0 ? RENEWS : ARRIVES);
+        bind_to(1, i % 2 == 0 ? CABLE6 : CABLE, RENEWS);
+        expect(has_feature ? CABLE ";" CABLE6 : WIFI ";" WIFI6);
+        assert_string_equal(
+            named_query("SELECT address FROM names WHERE name = 'anna-2' ORDER BY address"),
+            has_feature ? WIFI ";" WIFI6 : CABLE ";" CABLE6);
+    }
+}
+
+TEST(of_two_sleepers_the_first_holder_gets_the_name_in_either_order)
+{
+    static const char *const at[] = { CABLE, WIFI, "10.1.0.12" };
+
+    for (uint8_t first = 0; first < 2; first++) {
+        begin(LEVEL_HIGHEST, false);
+        for (uint8_t k = 0; k < 3; k++) {
+            bind_to((uint8_t)(k + 1), at[k], ARRIVES);
+            expect(at[k]);
+        }
+        answer_at(CABLE, WIFI);
+        bind_to((uint8_t)(first + 1), at[first], RENEWS);
+        expect(at[first]);
+        bind_to((uint8_t)(2 - first), at[1 - first], RENEWS);
+        expect(CABLE);
+    }
+}
+
+TEST(a_laptop_keeps_its_name_each_time_that_it_leaves_its_dock)
+{
+    begin(LEVEL_HIGHEST, false);
+    dock(CABLE, WIFI);
+    for (unsigned i = 0; i < 4; i++) {
+        named.s += 60;
+        answer_at(WIFI, nullptr);
+        bind_to(2, WIFI, RENEWS);
+        expect(WIFI);
+        answer_at(CABLE, WIFI);
+        bind_to(1, CABLE, i % 2 == 0);
+        expect(CABLE);
+    }
+}
+
+TEST(no_name_goes_back_after_the_lease_or_against_an_operator)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        const struct ip wifi = ip(WIFI);
+        const struct take_name_command take = { .address = ip_bytes(&wifi),
+                                                .label = bytes_of_text("anna") };
+
+        begin(LEVEL_HIGHEST, false);
+        answer_at(WIFI, nullptr);
+        bind_to(1, CABLE, ARRIVES);
+        named.s += 1800;
+        bind_to(2, WIFI, ARRIVES);
+        if (i == 0) {
+            const struct ip4 cable = ip_as4(ip(CABLE));
+
+            named.s += 1900; /* its hold goes on */
+            (void)named_apply((struct command){
+                .kind = COMMAND_EXPIRE, .expire = { 1, &cable }
+            });
+        } else {
+            (void)named_apply((struct command){ .kind = COMMAND_TAKE_NAME, .take_name = take });
+            named_open_again();
+            new_leader();
+        }
+        bind_to(1, CABLE, ARRIVES);
+        expect(WIFI);
+    }
 }
 
 TEST(renewals_probe_a_holder_at_a_limited_rate_and_one_interface_not_at_all)

@@ -269,8 +269,10 @@ TEST(a_name_follows_when_its_holder_is_silent)
     assert_string_equal(
         named_query("SELECT fields FROM events WHERE kind = 'name-moved'"),
         "name=anna.office.example address=10.1.0.11 from=10.1.0.10");
-    assert_string_equal(named_get(1, LAN + 10, nullptr), "anna-2");
-    assert_true(store_next_name_probe(named.store, &cursor, &look));
+    assert_string_equal(named_get(1, LAN + 10, nullptr), "anna");
+    assert_string_equal(named_all(), "anna 10.1.0.10;anna-2 10.1.0.11");
+    assert_true(store_next_name_probe(named.store, &cursor, &look) && look.is_return);
+    assert_int_equal(take(&look, named_now()), OUTCOME_STALE);
 }
 
 TEST(a_machine_leaves_its_address_in_another_network_also_without_follow)
