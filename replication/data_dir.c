@@ -34,8 +34,8 @@
  * - `keys`: the peers' public keys that were seen with a valid certificate.
  * - `config/`: with `tls: auto`: the node's keys and certificates, its copy of the roster
  *   (server/services/pki/own_files.h, server/services/pki/web_files.h), and usually `node.yaml`.
- * - `notified`: the alerts that were sent and have not ended, so that a restart neither repeats one
- *   nor loses its end; it may be deleted.
+ * - `notified`: the alerts that were sent and have not ended, and where the events that wait for a
+ *   message begin, so that a restart neither repeats nor loses one; it may be deleted.
  * - `replaced-TIME/`: the log, database and identity of a cluster that a recovery (PROTOCOL.md) or
  *   the set-up page has replaced. Only the newest stays, and it may be deleted once the node is a
  *   member again. `next/` has the new files during the switch.

@@ -4,7 +4,9 @@ The scenarios wait for the real delays of up to two minutes, so they all run at 
 ten minutes and more are in tests/unit/notify.
 """
 import concurrent.futures
+import json
 import os
+import pathlib
 import re
 
 import pytest
@@ -129,8 +131,36 @@ def a_crowd_of_new_clients_arrives():
         assert reported() == 80
 
 
+def events_wait_through_a_stop_a_power_cut_and_a_change_of_the_receiver():
+    with cluster_with("", 1) as c:
+        node = c.nodes[1]
+        saved = pathlib.Path(node.database).with_name("notified")
+        first, second = "02:00:00:00:00:01", "02:00:00:00:00:02"
+
+        def has_cursor():
+            return saved.exists() and "cursor" in saved.read_text()
+
+        node.ctl("notify", "add", "ops", f"webhook={URL}/ops", "also=blocked")
+        c.answer("/ops", (503, {}, "down"))
+        node.ctl("block", "add", "--hw-address", first)
+        assert wait_for(lambda: c.requests("/ops"), 60, 0.2) and not has_cursor()
+        assert wait_for(has_cursor, 180, 1)
+        node.kill()
+        c.start(1)
+        node.ctl("notify", "add", "ops", f"webhook={URL}/new", "also=blocked")
+        assert wait_for(lambda: c.messages("/new"), 60, 0.2) and wait_for(lambda: not has_cursor(), 60, 0.2)
+
+        node.ctl("block", "add", "--hw-address", second)
+        assert node.stop() == 0
+        c.start(1)
+        assert wait_for(lambda: len(c.messages("/new")) >= 2, 60, 0.2)
+        told = [[mac in json.dumps(m.items) for mac in (first, second)] for m in c.messages("/new")[:2]]
+        assert told == [[True, False], [False, True]]
+
+
 SCENARIOS = [one_node_is_killed, two_nodes_are_killed, one_of_a_pair_is_killed, the_nodes_are_partitioned,
-             the_nodes_are_upgraded_in_turn, a_receiver_hangs, a_crowd_of_new_clients_arrives]
+             the_nodes_are_upgraded_in_turn, a_receiver_hangs, a_crowd_of_new_clients_arrives,
+             events_wait_through_a_stop_a_power_cut_and_a_change_of_the_receiver]
 
 
 @pytest.fixture(scope="module")

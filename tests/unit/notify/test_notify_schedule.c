@@ -19,7 +19,7 @@ struct node {
     bool is_down, is_cut, is_without_quorum;
     uint64_t cluster_id;
     struct outbound_result result; /* of its deliveries */
-    unsigned n_attempts, n_alerts;
+    unsigned n_attempts, n_alerts, n_writes;
     const struct notify_alert *alerts[4];
     struct notify_board board;
     struct schedule schedule;
@@ -91,19 +91,25 @@ static void step(uint32_t id)
         .alerts = n->alerts,
         .is_current = !n->is_without_quorum,
         .cluster_id = n->cluster_id,
+        .last_event = w.last_event,
         .peers = { id, board_peers(&n->board, w.now * 1000, peers), peers },
     };
 
     schedule_update(s, &in);
+    if (schedule_is_behind(s)) {
+        schedule_events_found(s, true);
+    }
     if (schedule_next(s, &batch)) {
         attempt(id, batch.n, batch.items[0].news);
         schedule_sent(s, &batch, &n->result);
-    } else if (schedule_wants_events(s) && w.last_event > s->events.cursor) {
-        attempt(id, (unsigned)(w.last_event - s->events.cursor), NEWS_NONE);
+    } else if (schedule_wants_events(s) && w.last_event > s->events.progress.cursor) {
+        attempt(id, (unsigned)(w.last_event - s->events.progress.cursor), NEWS_NONE);
         schedule_events_sent(s, w.last_event, &n->result);
     } else if (schedule_wants_events(s)) {
         schedule_events_sent(s, w.last_event, nullptr);
     }
+    n->n_writes += s->has_changed;
+    s->has_changed = false;
     n->board.own.at_ms = in.now_ms;
     n->board.own.marks.n = 0;
     schedule_marks(s, &n->board.own.marks);
@@ -515,6 +521,123 @@ TEST(a_steady_flow_of_events_gives_ever_fewer_messages)
     pass(HOUR);
     assert_in_range(w.n_sent, 5, 10);
     assert_int_equal(count_events(), 360);
+}
+
+/* Starts the node again with what it writes at a stop. */
+static void restart(uint32_t id)
+{
+    const struct schedule_progress progress = w.nodes[id].schedule.events.progress;
+
+    start(id);
+    schedule_resume(&w.nodes[id].schedule, progress);
+}
+
+TEST(a_day_of_events_leaves_most_of_a_quota_of_250_whichever_nodes_send_them)
+{
+    reset();
+    for (uint32_t i = 0; i < DAY / (2 * MINUTE); i++) {
+        w.last_event++;
+        pass(2 * MINUTE);
+        if (i % 20 == 19) { /* it has crashed, and hears its peers before it has quorum */
+            const uint32_t id = 1 + i / 20 % NODES;
+
+            start(id);
+            w.nodes[id].is_without_quorum = true;
+            pass(1);
+            w.nodes[id].is_without_quorum = false;
+        } else if (i % 100 == 50) {
+            for (uint32_t id = 1; id <= NODES; id++) {
+                restart(id);
+            }
+        }
+    }
+    assert_in_range(w.n_sent, 96, 116);
+    pass(16 * MINUTE);
+    assert_int_equal(count_events(), DAY / (2 * MINUTE));
+}
+
+TEST(events_take_nothing_from_the_hourly_limit_of_warnings)
+{
+    struct notify_alert changing = { .delay_ms = 1000 };
+
+    reset();
+    for (int i = 0; i < SCHEDULE_EVENT_BURST; i++) {
+        w.last_event++;
+        pass(MINUTE);
+    }
+    assert_int_equal(w.n_sent, SCHEDULE_EVENT_BURST);
+    show("123", &changing);
+    for (changing.key = 10; changing.key < 70; changing.key++) {
+        pass(20);
+    }
+    assert_int_equal(w.n_sent, SCHEDULE_EVENT_BURST + PACE_PER_HOUR);
+}
+
+TEST(a_clock_that_was_a_year_ahead_delays_events_by_one_gap_at_most)
+{
+    reset();
+    pass(5);
+    w.nodes[1].schedule.events.progress.paid_ms = (1800000000 + 365 * (int64_t)DAY) * 1000;
+    w.last_event++;
+    pass(16 * MINUTE);
+    expect(1, 1, NEWS_NONE);
+}
+
+TEST(events_that_wait_at_a_restart_of_all_nodes_are_sent_once)
+{
+    reset();
+    w.last_event++;
+    pass(10);
+    w.last_event++;
+    pass(10);
+    expect(1, 1, NEWS_NONE);
+    start(1); /* it was killed */
+    w.nodes[1].is_without_quorum = true;
+    restart(2);
+    restart(3);
+    pass(2);
+    w.nodes[1].is_without_quorum = false;
+    pass(HOUR);
+    assert_int_equal(count_events(), 2);
+    assert_false(w.nodes[2].schedule.events.is_saved);
+}
+
+TEST(a_saved_cursor_does_not_count_in_another_cluster)
+{
+    reset();
+    w.last_event = 100;
+    start_all();
+    pass(5);
+    w.last_event = 10;
+    for (uint32_t id = 1; id <= NODES; id++) {
+        restart(id);
+        w.nodes[id].cluster_id = RECOVERED_CLUSTER;
+    }
+    w.last_event++;
+    pass(MINUTE);
+    assert_int_equal(count_events(), 1);
+}
+
+TEST(only_events_that_wait_long_are_worth_a_write)
+{
+    reset();
+    for (int i = 0; i < 24; i++) { /* each hour, three messages in a row */
+        for (int k = 0; k < 6; k++) {
+            w.last_event++;
+            pass(10);
+        }
+        pass(HOUR - MINUTE);
+    }
+    assert_int_equal(w.n_sent, 3 * 24);
+    assert_int_equal(w.nodes[1].n_writes + w.nodes[2].n_writes, 0);
+    answer("123", OUTBOUND_RETRY);
+    w.last_event++;
+    pass(HOUR);
+    assert_true(w.nodes[1].schedule.events.is_saved && w.nodes[2].schedule.events.is_saved);
+    answer("123", OUTBOUND_OK);
+    pass(HOUR);
+    assert_false(w.nodes[1].schedule.events.is_saved || w.nodes[2].schedule.events.is_saved);
+    assert_int_equal(w.nodes[1].n_writes + w.nodes[2].n_writes, 4);
 }
 
 TEST(an_inhibited_alert_is_left_to_a_node_where_it_is_not)

@@ -154,3 +154,11 @@ bool event_rows_read(
     ret_rows->list = list;
     return true;
 }
+
+bool event_rows_exist(const char *database, const char *kinds, uint64_t after)
+{
+    json_auto_t *rows =
+        query(database, "SELECT sequence " MATCHING " LIMIT 1", (unsigned long long)after, kinds);
+
+    return json_array_size(rows) > 0;
+}

@@ -19,4 +19,7 @@ struct event_rows {
 [[nodiscard]] bool event_rows_read(
     const char *database, const char *kinds, uint64_t after, struct event_rows *ret_rows);
 
+/* Returns whether event_rows_read() would find an event. */
+bool event_rows_exist(const char *database, const char *kinds, uint64_t after);
+
 #endif

@@ -9,6 +9,7 @@
 
 #include "base/array.h"
 #include "base/err.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "base/monotonic.h"
 #include "base/priority.h"
@@ -96,8 +97,26 @@ static void close_channel(struct notifier *n, unsigned i)
     n->schedules[i].has_changed = true;
 }
 
+static uint32_t name_of(const struct destination *to)
+{
+    return (uint32_t)hash64(to->receiver.label, 0);
+}
+
+/* Returns the progress of the receiver whose name @to has, which it is about to replace. */
+static struct schedule_progress progress_before(
+    const struct notifier *n, const struct destination *to)
+{
+    FOREACH(s, n->schedules, BOARD_CHANNELS) {
+        if (s->takes_events && s->name == name_of(to)) {
+            return s->events.progress;
+        }
+    }
+    return (struct schedule_progress){};
+}
+
 /* Without a free channel or memory it does nothing, and the next tick tries again. */
-static void open_channel(struct notifier *n, const struct destination *to)
+static void open_channel(
+    struct notifier *n, const struct destination *to, struct schedule_progress before)
 {
     unsigned i = 0;
 
@@ -124,12 +143,16 @@ static void open_channel(struct notifier *n, const struct destination *to)
         return;
     }
     s->receiver = to->id;
+    s->name = name_of(to);
     s->takes_events = to->receiver.also.n > 0;
     s->since_event = to->since_event;
     s->is_for_people =
         to->receiver.kind != RECEIVER_PROGRAM && to->receiver.kind != RECEIVER_WEBHOOK;
     s->now_ms = monotonic_ms();
     saved_read(node_text(n->config.node->data), s, 1);
+    if (s->takes_events && before.has_cursor) {
+        schedule_resume(s, before);
+    }
     n->check_due_ms = 0;
     (void)eventfd_write(n->done_fd, 1); /* the next tick comes at once, and checks its files */
 }
@@ -138,7 +161,11 @@ static void open_channel(struct notifier *n, const struct destination *to)
 static void follow(struct notifier *n, const struct destination_list *list)
 {
     bool has_channel[BOARD_CHANNELS] = { false };
+    struct schedule_progress before[BOARD_CHANNELS] = {};
 
+    for (unsigned k = 0; k < list->n; k++) {
+        before[k] = progress_before(n, &list->at[k]);
+    }
     for (unsigned i = 0; i < BOARD_CHANNELS; i++) {
         struct channel *c = &n->channels[i];
         const unsigned k = destination_list_find(list, c->delivery.to.id);
@@ -147,13 +174,15 @@ static void follow(struct notifier *n, const struct destination_list *list)
             has_channel[k] = true;
         } else if (c->delivery.is_running) {
             c->state = CHANNEL_CLOSING;
+            n->schedules[i].has_changed |= n->schedules[i].takes_events;
+            n->schedules[i].takes_events = false;
         } else if (c->state != CHANNEL_FREE) {
             close_channel(n, i);
         }
     }
     for (unsigned k = 0; k < list->n; k++) {
         if (!has_channel[k]) {
-            open_channel(n, &list->at[k]);
+            open_channel(n, &list->at[k], before[k]);
         }
     }
 }
@@ -323,6 +352,7 @@ static void start_delivery(
     struct schedule *s = &n->schedules[i];
     struct delivery *d = &c->delivery;
     const struct message_context context = { status, n->link, &d->arena, s->wall_ms };
+    const uint64_t cursor = s->events.progress.cursor;
     struct event_rows events;
 
     arena_reset(&d->arena);
@@ -335,10 +365,9 @@ static void start_delivery(
     if (!schedule_wants_events(s)) {
         return;
     }
-    if ((uint64_t)status->last_event <= s->events.cursor ||
-        !event_rows_read(
-            n->config.database, node_text(d->to.receiver.also), s->events.cursor, &events)) {
-        (void)schedule_events_sent(s, s->events.cursor, nullptr);
+    if ((uint64_t)status->last_event <= cursor ||
+        !event_rows_read(n->config.database, node_text(d->to.receiver.also), cursor, &events)) {
+        (void)schedule_events_sent(s, cursor, nullptr);
         return;
     }
     if (s->is_for_people) {
@@ -354,6 +383,19 @@ static void start_delivery(
     }
 }
 
+/* Has the cursor of receiver @i saved if events wait long, so that a power cut drops none of them.
+ * Every node does so, because it may be the only one to return. */
+static void watch_events(struct notifier *n, unsigned i)
+{
+    struct schedule *s = &n->schedules[i];
+    const char *kinds = node_text(n->channels[i].delivery.to.receiver.also);
+
+    if (schedule_is_behind(s)) {
+        schedule_events_found(
+            s, event_rows_exist(n->config.database, kinds, s->events.progress.cursor));
+    }
+}
+
 static void serve_receivers(struct notifier *n, const struct call *call)
 {
     const struct status *status = call->status;
@@ -365,6 +407,7 @@ static void serve_receivers(struct notifier *n, const struct call *call)
         .alerts = alerts,
         .is_current = status->majority && status->caught_up && !status->starting,
         .cluster_id = c->cluster_id,
+        .last_event = (uint64_t)status->last_event,
         .peers = { n->config.node->node, c->n_peers, c->peers },
     };
 
@@ -375,6 +418,7 @@ static void serve_receivers(struct notifier *n, const struct call *call)
         in.n_alerts =
             notify_select_alerts(&n->alerts, &n->channels[i].delivery.to.receiver, alerts);
         schedule_update(&n->schedules[i], &in);
+        watch_events(n, i);
         if (!n->channels[i].delivery.is_running) {
             start_delivery(n, i, status, &in.peers);
         }
@@ -487,7 +531,7 @@ static void *run(void *data)
         saved_write(dir, n->schedules, BOARD_CHANNELS);
     } while (wait_for_tick(n));
     finish_deliveries(n);
-    saved_write(dir, n->schedules, BOARD_CHANNELS);
+    saved_write_last(dir, n->schedules, BOARD_CHANNELS);
     return nullptr;
 }
 

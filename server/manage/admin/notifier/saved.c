@@ -32,6 +32,18 @@ static void restore(struct schedule *s, const json_t *row)
     schedule_restore(s, &a, (uint64_t)member_number(row, "counter"));
 }
 
+static void resume(struct schedule *s, const json_t *row)
+{
+    schedule_resume(
+        s,
+        (struct schedule_progress){
+            .cluster = (uint32_t)member_number(row, "cluster"),
+            .has_cursor = json_object_get(row, "cursor") != nullptr,
+            .cursor = (uint64_t)member_number(row, "cursor"),
+            .paid_ms = member_number(row, "paid_ms"),
+        });
+}
+
 void saved_read(const char *dir, struct schedule *schedules, unsigned n)
 {
     char path[PATH_MAX];
@@ -43,6 +55,8 @@ void saved_read(const char *dir, struct schedule *schedules, unsigned n)
         FOREACH(s, schedules, n) {
             if (s->receiver == member_number(row, "receiver")) {
                 restore(s, row);
+            } else if (s->takes_events && s->name == member_number(row, "events_of")) {
+                resume(s, row);
             }
         }
     }
@@ -54,6 +68,17 @@ static json_t *row_of(const struct schedule *s, const struct schedule_entry *e)
     /* clang-format off */
     return JSON_OBJ(J_INT("receiver", s->receiver), J_INT("key", e->alert.key), J_INT("variant", e->told_variant), J_INT("counter", e->counter), J_INT("node", e->alert.node), J_VALUE("kind", rows_text(e->alert.kind)), J_VALUE("network", rows_text(e->alert.network)), J_VALUE("subject", rows_text(e->alert.subject)), J_VALUE("title", rows_text(e->alert.title)));
     /* clang-format on */
+}
+
+static json_t *row_of_events(const struct schedule *s)
+{
+    const struct schedule_progress *p = &s->events.progress;
+
+    return JSON_OBJ(
+        J_INT("events_of", s->name),
+        J_INT("cluster", p->cluster),
+        J_VALUE_IF("cursor", s->events.is_saved ? json_integer((json_int_t)p->cursor) : nullptr),
+        J_INT("paid_ms", p->paid_ms));
 }
 
 void saved_write(const char *dir, struct schedule *schedules, unsigned n)
@@ -76,6 +101,9 @@ void saved_write(const char *dir, struct schedule *schedules, unsigned n)
                 (void)json_array_append_new(list, row_of(s, &s->entries[i]));
             }
         }
+        if (s->takes_events) {
+            (void)json_array_append_new(list, row_of_events(s));
+        }
     }
 
     char *text = json_dumps(list, JSON_COMPACT);
@@ -85,4 +113,14 @@ void saved_write(const char *dir, struct schedule *schedules, unsigned n)
     }
     free(text);
     json_decref(list);
+}
+
+void saved_write_last(const char *dir, struct schedule *schedules, unsigned n)
+{
+    FOREACH(s, schedules, n) {
+        if (s->events.progress.has_cursor && !s->events.is_saved) {
+            schedule_events_found(s, true); /* more may be stored before the next start reads */
+        }
+    }
+    saved_write(dir, schedules, n);
 }

@@ -7,9 +7,9 @@
  * Marks: how nodes agree who sends a notification, without a leader and without the log. Pure.
  *
  * A node's status message has one mark for each pair of a receiver and an alert that the node
- * tracks, and one for each receiver of events. A mark has a counter of what the receiver has
- * accepted, which only grows, so every node adopts the highest one that it sees. Of the nodes that
- * have the same thing to send, the one with the lowest id goes first.
+ * tracks, and up to two for each receiver of events: its cursor and its quota. A mark has a counter
+ * of what the receiver has accepted, which only grows, so every node adopts the highest one that it
+ * sees. Of the nodes that have the same thing to send, the one with the lowest id goes first.
  *
  * On the wire a mark is the key (4 bytes), the flags (1) and the counter (8), in network order.
  */

@@ -3,10 +3,10 @@
 #include "base/own.h"
 
 /*
- * A node sends each receiver at most one message in 10 seconds and 30 in an hour, unless they are
- * critical. A failed message is retried after a second, which doubles up to a minute, or when the
- * server's Retry-After says. After a permanent error, such as HTTP 401, it is retried every five
- * minutes.
+ * A node sends each receiver at most one message in 10 seconds, and 30 with alerts in an hour,
+ * unless they are critical. A failed message is retried after a second, which doubles up to a
+ * minute, or when the server's Retry-After says. After a permanent error, such as HTTP 401, it is
+ * retried every five minutes.
  */
 
 constexpr int MINUTE_MS = 60000;
@@ -32,9 +32,9 @@ static int64_t next_backoff(const struct pace *p, enum outbound_outcome outcome)
     return 2 * p->retry_ms < PACE_RETRY_MAX_MS ? 2 * p->retry_ms : PACE_RETRY_MAX_MS;
 }
 
-void pace_record(struct pace *p, const struct outbound_result *r, bool is_critical, int64_t now_ms)
+void pace_record(struct pace *p, const struct outbound_result *r, bool is_exempt, int64_t now_ms)
 {
-    if (!is_critical && (r->outcome == OUTBOUND_OK || r->outcome == OUTBOUND_UNCONFIRMED)) {
+    if (!is_exempt && pace_may_have_arrived(r)) {
         p->hour_ends_ms[p->oldest] = now_ms + HOUR_MS;
         p->oldest = (p->oldest + 1) % PACE_PER_HOUR;
     }
@@ -65,5 +65,5 @@ bool pace_is_settled(struct pace_repeats *repeats, const struct outbound_result 
         repeats->next_ms = now_ms + delays_ms[repeats->n++];
         return false;
     }
-    return r->outcome == OUTBOUND_OK || r->outcome == OUTBOUND_UNCONFIRMED;
+    return pace_may_have_arrived(r);
 }

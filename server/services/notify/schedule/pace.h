@@ -7,7 +7,7 @@
  * members zero. */
 constexpr int PACE_GAP_MS = 10000; /* between messages, unless the second is critical */
 constexpr int PACE_CRITICAL_GAP_MS = 1000;
-constexpr int PACE_PER_HOUR = 30;   /* messages that are not critical */
+constexpr int PACE_PER_HOUR = 30;   /* messages with alerts that are not critical */
 constexpr int PACE_RETRY_MS = 1000; /* doubles with each failure */
 constexpr int PACE_RETRY_MAX_MS = 60000;
 constexpr int PACE_REFUSED_MS = 300000; /* after an error that needs an operator */
@@ -22,7 +22,13 @@ struct pace {
 
 bool pace_allows(const struct pace *p, bool is_critical, int64_t now_ms);
 
-void pace_record(struct pace *p, const struct outbound_result *r, bool is_critical, int64_t now_ms);
+/* Records an attempt. If it @is_exempt, it does not count against PACE_PER_HOUR. */
+void pace_record(struct pace *p, const struct outbound_result *r, bool is_exempt, int64_t now_ms);
+
+static inline bool pace_may_have_arrived(const struct outbound_result *r)
+{
+    return r->outcome == OUTBOUND_OK || r->outcome == OUTBOUND_UNCONFIRMED;
+}
 
 /* Ends the backoff because nothing is left to retry, so that it does not delay the next alert. */
 void pace_reset(struct pace *p);

@@ -20,6 +20,8 @@
  *   back" in between. The latest message names the host to bring back.
  * - Messages with events are 30 seconds apart, which doubles up to 15 minutes while more events
  *   arrive. Each lists 20 events, and counts the rest.
+ * - All nodes together send a receiver 20 such messages, and one more for each 15 minutes: at most
+ *   116 in a day. That leaves more than half of the 250 of ntfy's free service to the alerts.
  * - For people, an event of a node's failure waits until it is clear whether an alert tells that
  *   failure. Later events wait behind it.
  * - A delivery times out after 30 seconds by HTTP, and after a minute by a program. Mail has 30
@@ -338,29 +340,104 @@ static void update_entry(
     e->news = news;
 }
 
+/* A fenced node may hear a replaced cluster, whose event numbers the new one uses again. */
+static uint32_t key_of_cursor(const struct schedule *s)
+{
+    return s->receiver ^ s->events.progress.cluster;
+}
+
+static uint32_t key_of_quota(const struct schedule *s)
+{
+    return ~s->receiver;
+}
+
+/* A cursor that stayed on the disk would repeat the events since then after a crash. */
+static void unsave_cursor(struct schedule *s)
+{
+    s->has_changed |= s->events.is_saved;
+    s->events.is_saved = false;
+    s->events.behind_ms = s->now_ms;
+}
+
+static void advance_cursor(struct schedule *s, uint64_t sequence)
+{
+    if (sequence > s->events.progress.cursor) {
+        s->events.progress.cursor = sequence;
+        unsave_cursor(s);
+    }
+}
+
+void schedule_resume(struct schedule *s, struct schedule_progress progress)
+{
+    s->events.progress = progress;
+    s->events.is_saved = progress.has_cursor;
+    s->events.first_ms = s->now_ms;
+}
+
+/* Adopts what the peers have spent. A time that no messages can explain comes from a clock that is
+ * ahead, or that was set back since. */
+static void update_quota(struct schedule *s, const struct marks_peers *peers)
+{
+    const int64_t spent_ms = s->wall_ms + (int64_t)SCHEDULE_EVENT_BURST * SCHEDULE_EVENT_GAP_MAX_MS;
+    const uint64_t theirs = marks_find(peers, key_of_quota(s), MARK_READY).counter;
+    int64_t *paid_ms = &s->events.progress.paid_ms;
+
+    if (theirs < (uint64_t)spent_ms + SCHEDULE_EVENT_GAP_MAX_MS && (int64_t)theirs > *paid_ms) {
+        *paid_ms = (int64_t)theirs;
+    }
+    *paid_ms = *paid_ms < spent_ms ? *paid_ms : spent_ms;
+}
+
+static bool has_quota(const struct schedule *s)
+{
+    return s->events.progress.paid_ms - s->wall_ms <=
+           (int64_t)(SCHEDULE_EVENT_BURST - 1) * SCHEDULE_EVENT_GAP_MAX_MS;
+}
+
 static void update_events(struct schedule *s, const struct schedule_input *in)
 {
     struct schedule_events *e = &s->events;
+    struct schedule_progress *p = &e->progress;
 
-    /* A fenced node may hear a replaced cluster, whose event numbers the new one uses again. */
-    e->key = s->receiver ^ (uint32_t)in->cluster_id;
+    if (in->cluster_id != 0 && (uint32_t)in->cluster_id != p->cluster) {
+        p->cluster = (uint32_t)in->cluster_id;
+        p->has_cursor = false;
+        unsave_cursor(s);
+    }
 
-    struct marks_summary peers = marks_find(&in->peers, e->key, MARK_READY);
+    const struct marks_summary peers = marks_find(&in->peers, key_of_cursor(s), MARK_READY);
 
-    if (peers.is_known && (!e->has_cursor || peers.counter > e->cursor)) {
-        e->cursor = peers.counter;
+    if (!p->has_cursor) {
+        p->cursor = peers.is_known ? peers.counter : s->since_event;
+    } else if (peers.counter > p->cursor) {
+        advance_cursor(s, peers.counter);
         e->repeats = (struct pace_repeats){ .n = 0 };
-    } else if (!e->has_cursor) {
-        e->cursor = s->since_event;
+    }
+    if (!p->has_cursor || in->last_event <= p->cursor) {
+        e->behind_ms = s->now_ms;
     }
     e->is_ready = in->is_current;
     e->peers = peers;
     /* The first update begins the wait for the marks of peers that would send the same. */
-    if (!e->has_cursor || !e->is_ready || peers.is_preceded) {
+    if (!p->has_cursor || !e->is_ready || peers.is_preceded) {
         e->first_ms = s->now_ms;
         e->is_pending = false;
     }
-    e->has_cursor = e->has_cursor || peers.is_known || in->is_current;
+    p->has_cursor = p->has_cursor || peers.is_known || in->is_current;
+    update_quota(s, &in->peers);
+}
+
+bool schedule_is_behind(const struct schedule *s)
+{
+    return s->events.progress.has_cursor && !s->events.is_saved &&
+           s->now_ms - s->events.behind_ms >= SCHEDULE_EVENT_SAVE_MS;
+}
+
+void schedule_events_found(struct schedule *s, bool is_any_waiting)
+{
+    s->events.behind_ms = s->now_ms;
+    s->events.is_saved = is_any_waiting;
+    s->has_changed |= is_any_waiting;
 }
 
 void schedule_update(struct schedule *s, const struct schedule_input *in)
@@ -476,9 +553,9 @@ bool schedule_next(const struct schedule *s, struct schedule_batch *ret_batch)
 }
 
 /* A receiver that confirms a message works again, so no repeat has to wait any longer. */
-static void record(struct schedule *s, const struct outbound_result *r, bool is_critical)
+static void record(struct schedule *s, const struct outbound_result *r, bool is_exempt)
 {
-    pace_record(&s->pace, r, is_critical, s->now_ms);
+    pace_record(&s->pace, r, is_exempt, s->now_ms);
     if (r->outcome == OUTBOUND_OK) {
         s->events.repeats.next_ms = 0;
         for (unsigned i = 0; i < s->n; i++) {
@@ -514,7 +591,7 @@ bool schedule_wants_events(const struct schedule *s)
 
     return e->is_ready && s->now_ms - e->first_ms >= HEARING_MS &&
            marks_is_own_turn(&e->peers, s->now_ms - e->first_ms, s->wall_ms) &&
-           s->now_ms >= e->next_ms && s->now_ms >= e->repeats.next_ms &&
+           s->now_ms >= e->next_ms && s->now_ms >= e->repeats.next_ms && has_quota(s) &&
            pace_allows(&s->pace, false, s->now_ms);
 }
 
@@ -523,14 +600,20 @@ bool schedule_events_sent(struct schedule *s, uint64_t sequence, const struct ou
     struct schedule_events *e = &s->events;
 
     if (r != nullptr) {
-        record(s, r, false);
+        record(s, r, true); /* events take nothing from the hourly limit of the warnings */
+    }
+    if (r != nullptr && pace_may_have_arrived(r)) {
+        const int64_t paid_ms = e->progress.paid_ms;
+
+        e->progress.paid_ms =
+            (paid_ms > s->wall_ms ? paid_ms : s->wall_ms) + SCHEDULE_EVENT_GAP_MAX_MS;
     }
     e->is_pending = r != nullptr && !pace_is_settled(&e->repeats, r, s->now_ms);
     if (e->is_pending) {
         return false;
     }
     e->repeats = (struct pace_repeats){ .n = 0 };
-    e->cursor = sequence > e->cursor ? sequence : e->cursor;
+    advance_cursor(s, sequence);
     if (r == nullptr) {
         e->gap_ms = 0;
         e->next_ms = s->now_ms + SCHEDULE_EVENT_POLL_MS;
@@ -545,11 +628,15 @@ bool schedule_events_sent(struct schedule *s, uint64_t sequence, const struct ou
 void schedule_marks(const struct schedule *s, struct marks *marks)
 {
     const unsigned failing = pace_is_failing(&s->pace) ? MARK_FAILING : 0;
+    const struct schedule_progress *p = &s->events.progress;
 
-    if (s->events.has_cursor) {
+    if (p->has_cursor) {
         unsigned flags = failing | (s->events.is_ready ? MARK_READY : 0);
 
-        marks_add(marks, (struct mark){ s->events.key, (uint8_t)flags, s->events.cursor });
+        marks_add(marks, (struct mark){ key_of_cursor(s), (uint8_t)flags, p->cursor });
+    }
+    if (p->paid_ms > s->wall_ms) {
+        marks_add(marks, (struct mark){ key_of_quota(s), 0, (uint64_t)p->paid_ms });
     }
     FOREACH(e, s->entries, s->n) {
         unsigned flags = failing;

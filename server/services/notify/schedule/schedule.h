@@ -35,6 +35,10 @@ constexpr int SCHEDULE_EVENT_POLL_MS = 3000;
 /* between messages with events; doubles while more arrive */
 constexpr int SCHEDULE_EVENT_GAP_MS = 30000;
 constexpr int SCHEDULE_EVENT_GAP_MAX_MS = 900000;
+/* The quota of messages with events: so many at once, and one more for each longest gap. */
+constexpr int SCHEDULE_EVENT_BURST = 20;
+/* Events that wait this long are worth a write to the disk. The first two gaps are shorter. */
+constexpr int SCHEDULE_EVENT_SAVE_MS = 90000;
 
 /* An alert, with all that a message needs. The texts are NUL-terminated. */
 struct notify_alert {
@@ -90,23 +94,33 @@ struct schedule_entry {
     struct marks_summary peers;
 };
 
+/* What a receiver has got of the events. It outlasts a restart, and a change of the receiver. */
+struct schedule_progress {
+    uint32_t cluster; /* the low bits of the id of the cluster that has numbered the events */
+    bool has_cursor;
+    uint64_t cursor; /* the events up to this sequence number need no message */
+    int64_t paid_ms; /* the wall time at which the quota is whole again */
+};
+
 struct schedule_events {
-    bool has_cursor, is_ready;
-    bool is_pending;  /* a delivery has failed */
-    uint64_t cursor;  /* the events up to this sequence number need no message */
-    uint32_t key;     /* of the mark */
-    int64_t first_ms; /* the last time that a preceding node was able to deliver */
+    struct schedule_progress progress;
+    bool is_ready;
+    bool is_pending;   /* a delivery has failed */
+    bool is_saved;     /* the cursor belongs on the disk, until it moves */
+    int64_t behind_ms; /* since when there are events after the cursor, or the last look at them */
+    int64_t first_ms;  /* the last time that a preceding node was able to deliver */
     int64_t next_ms, gap_ms;
     struct pace_repeats repeats;
     struct marks_summary peers;
 };
 
-/* Set `receiver`, `since_event`, `takes_events` and `is_for_people`, and zero the rest. */
+/* Set `receiver`, `name`, `since_event`, `takes_events` and `is_for_people`, and zero the rest. */
 struct schedule {
     uint32_t receiver;    /* a hash that is the same on all nodes that have this receiver */
-    uint64_t since_event; /* where the cursor of the events begins if no peer has one */
+    uint32_t name;        /* a hash of its label, which stays when the receiver is changed */
+    uint64_t since_event; /* where the cursor of the events begins if nobody has one */
     bool takes_events, is_for_people;
-    bool has_changed; /* what the receiver knows has changed; for the caller to reset */
+    bool has_changed; /* what belongs on the disk has changed; for the caller to reset */
     int64_t now_ms, wall_ms;
     /* Until then, a peer that fell silent may have any alert: this node may have been paused. */
     int64_t listens_until_ms;
@@ -126,6 +140,7 @@ struct schedule_input {
      * and it sends no events. */
     bool is_current;
     uint64_t cluster_id; /* 0: the node has not joined one yet */
+    uint64_t last_event;
     struct marks_peers peers;
 };
 
@@ -152,12 +167,17 @@ struct schedule_batch {
 bool schedule_sent(
     struct schedule *s, const struct schedule_batch *batch, const struct outbound_result *r);
 
-/* Returns true if this node has to send the events after s->events.cursor now, if there are any. */
+/* Returns true if this node has to send the events after the cursor now, if there are any. */
 bool schedule_wants_events(const struct schedule *s);
 
 /* Records the result of sending the events up to @sequence. @r is nullptr if none of them was for
  * this receiver. Returns true if it gives them up. */
 bool schedule_events_sent(struct schedule *s, uint64_t sequence, const struct outbound_result *r);
+
+/* Returns true if the cursor has stayed behind for SCHEDULE_EVENT_SAVE_MS, and is not on the disk.
+ * The caller then tells schedule_events_found() whether a later event is for this receiver. */
+bool schedule_is_behind(const struct schedule *s);
+void schedule_events_found(struct schedule *s, bool is_any_waiting);
 
 enum schedule_told { TOLD_NOT, TOLD_PERHAPS, TOLD_ALREADY };
 
@@ -185,5 +205,8 @@ int64_t schedule_clear_ms(const struct schedule_entry *e, unsigned n_more);
 /* Adds an open alert from before a restart, with the @counter of its entry, and its
  * `told_variant` as the variant of @alert. */
 void schedule_restore(struct schedule *s, const struct notify_alert *alert, uint64_t counter);
+
+/* Continues the events from before a restart, or from before a change of the receiver. */
+void schedule_resume(struct schedule *s, struct schedule_progress progress);
 
 #endif
