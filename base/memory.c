@@ -19,8 +19,8 @@
  * in JSON (50 to 270 bytes each; at most 32 MB, or 4 MB for SQL and Kea's API). A 32nd each is for
  * SQLite's page cache (at most 32 MB) and for the kernel's receive buffer of a DHCP socket (at most
  * 64 MB). Each large table of recent clients has a record for each 8 kB: at most 65 536, or 131 072
- * offers. Below 1 GB, a node uses no huge pages. A revert may take a quarter. Checking a password
- * takes 12 MB on every host, for one password at a time.
+ * offers. Below 1 GB, a node uses no huge pages. A revert may take a quarter, and reading YAML
+ * from a request a third. Checking a password takes 12 MB on every host, one password at a time.
  */
 constexpr int SHARED_MIN = 64 << 20;   /* shares of less would refuse ordinary work */
 constexpr int BYTES_PER_RECORD = 8192; /* a record takes about 100, and there are several tables */

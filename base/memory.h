@@ -7,7 +7,9 @@
 
 /* What the host's memory is divided by. */
 enum memory_share {
+    MEMORY_FOR_YAML = 3,
     MEMORY_FOR_QUERY = 8,
+    MEMORY_FOR_LARGE_BODIES = 8,
     MEMORY_FOR_BACKLOG = 16,
     MEMORY_FOR_PROBES = 16,
     MEMORY_FOR_REQUEST_BODY = 16,

@@ -201,7 +201,7 @@ static int add_like(yaml_document_t *to, const yaml_node_t *n)
 static int copy(struct expansion *x, int number, struct way way)
 {
     const yaml_node_t *n = enter(x, number, &way);
-    const int made = n == nullptr ? 0 : add_like(x->to, n);
+    const int made = n != nullptr && yaml_written_spend(x->from, n) ? add_like(x->to, n) : 0;
 
     check_memory(x, made != 0);
     if (made == 0) {

@@ -14,6 +14,14 @@
 
 constexpr int QUOTE_MAX = 64;
 
+/* The bytes of memory that reading takes on a 64-bit host, for yaml_text_fits(). */
+constexpr int COST_OF_SCALAR = 200;
+constexpr int COST_OF_COLLECTION = 320;
+constexpr int COST_OF_ANCHOR = 100;
+constexpr int COST_OF_ITEM = 380;     /* of a list: its record, such as a struct reservation */
+constexpr int COST_OF_TEXT_BYTE = 4;  /* the copies of the whole text, and libyaml's buffers */
+constexpr int COST_OF_VALUE_BYTE = 4; /* the copies of a value, each time that it stands */
+
 struct anchor {
     const char *name;
     int node;
@@ -50,6 +58,14 @@ int yaml_written_resolve(const struct yaml_written *w, int number)
     return number != 0 && w->sharing[number].target != 0 ? w->sharing[number].target : number;
 }
 
+bool yaml_written_spend(struct yaml_written *w, const yaml_node_t *n)
+{
+    w->room -= n->type == YAML_SCALAR_NODE
+                   ? COST_OF_SCALAR + (int64_t)n->data.scalar.length * COST_OF_VALUE_BYTE
+                   : COST_OF_COLLECTION;
+    return w->room >= 0;
+}
+
 /* --- anchors and aliases --- */
 
 static int compare_anchors(const void *a, const void *b)
@@ -77,6 +93,7 @@ static int add_anchor(struct builder *b, const yaml_char_t *name, int node)
         a->node = node; /* an alias means the latest anchor of its name */
         return 0;
     }
+    b->w->room -= COST_OF_ANCHOR;
     a = malloc(sizeof *a + size);
     if (a == nullptr) {
         return ERR_NOMEM;
@@ -194,7 +211,8 @@ static int begin_node(struct builder *b, const yaml_event_t *e)
 
     const struct begun n = make_node(&b->w->document, e);
 
-    if (n.node == 0 || !ARRAY_RESERVE(b->w->sharing, b->max_sharing, (size_t)n.node + 1)) {
+    if (n.node == 0 || !yaml_written_spend(b->w, yaml_document_get_node(&b->w->document, n.node)) ||
+        !ARRAY_RESERVE(b->w->sharing, b->max_sharing, (size_t)n.node + 1)) {
         return ERR_NOMEM;
     }
     yaml_document_get_node(&b->w->document, n.node)->start_mark = e->start_mark;
@@ -255,6 +273,21 @@ static int take_event(struct builder *b, const yaml_event_t *e)
 
 /* --- the text --- */
 
+/* Returns whether a line of @text may begin with the directive %TAG. libyaml compares each of these
+ * with all before it, and copies its text into every tag. */
+static bool declares_tags(struct bytes text)
+{
+    static const char directive[] = "%TAG";
+
+    for (size_t i = 0; i + strlen(directive) <= text.n; i++) {
+        if (text.at[i] == '%' && memcmp(text.at + i, directive, strlen(directive)) == 0 &&
+            (i == 0 || text.at[i - 1] < ' ' || text.at[i - 1] > '~')) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int build(struct bytes text, struct config_problems *problems, struct yaml_written *w)
 {
     struct builder b = { .problems = problems, .w = w };
@@ -289,7 +322,8 @@ void yaml_written_deinit(struct yaml_written *w)
     free(w->sharing);
 }
 
-int yaml_text_load_written(
+/* Like yaml_text_load_written(), within ret_written->room. Beyond that it returns ERR_NOMEM. */
+static int load_written(
     struct bytes text, struct config_problems *problems, struct yaml_written *ret_written)
 {
     if (text.n > CONFIG_TEXT_MAX) {
@@ -301,8 +335,15 @@ int yaml_text_load_written(
             CONFIG_TEXT_MAX);
         return YAML_TEXT_INVALID;
     }
+    if (declares_tags(text)) {
+        problems_add(
+            problems, (struct config_position){}, "tags are not supported; remove the line %%TAG");
+        return YAML_TEXT_INVALID;
+    }
     ret_written->sharing = nullptr;
-    if (!yaml_document_initialize(&ret_written->document, nullptr, nullptr, nullptr, 1, 1)) {
+    ret_written->room -= (int64_t)text.n * COST_OF_TEXT_BYTE;
+    if (ret_written->room < 0 ||
+        !yaml_document_initialize(&ret_written->document, nullptr, nullptr, nullptr, 1, 1)) {
         return ERR_NOMEM;
     }
 
@@ -318,21 +359,58 @@ int yaml_text_load_written(
     return r;
 }
 
-int yaml_text_load(
-    struct bytes text, struct config_problems *problems, yaml_document_t *ret_document)
+int yaml_text_load_written(
+    struct bytes text, struct config_problems *problems, struct yaml_written *ret_written)
 {
-    struct yaml_written w;
-    int r = yaml_text_load_written(text, problems, &w);
+    ret_written->room = INT64_MAX;
+    return load_written(text, problems, ret_written);
+}
+
+/* Like yaml_text_load(), within w->room. Nothing else of @w is valid afterwards. */
+static int load(
+    struct bytes text,
+    struct config_problems *problems,
+    struct yaml_written *w,
+    yaml_document_t *ret_document)
+{
+    int r = load_written(text, problems, w);
 
     if (r != 0) {
         return r;
     }
-    if (yaml_expand_is_needed(&w)) {
-        r = yaml_expand(&w, problems, ret_document);
-        yaml_document_delete(&w.document);
+    if (yaml_expand_is_needed(w)) {
+        r = yaml_expand(w, problems, ret_document);
+        yaml_document_delete(&w->document);
     } else {
-        *ret_document = w.document; /* a copy would double the memory for a large file */
+        *ret_document = w->document; /* a copy would double the memory for a large file */
     }
-    free(w.sharing);
+    free(w->sharing);
     return r;
+}
+
+int yaml_text_load(
+    struct bytes text, struct config_problems *problems, yaml_document_t *ret_document)
+{
+    return load(text, problems, &(struct yaml_written){ .room = INT64_MAX }, ret_document);
+}
+
+bool yaml_text_fits(struct bytes text, uint64_t budget)
+{
+    struct config_problems *ignored = calloc(1, sizeof *ignored);
+    struct yaml_written w = { .room = budget < INT64_MAX ? (int64_t)budget : INT64_MAX };
+    yaml_document_t document;
+    const int r = ignored == nullptr ? ERR_NOMEM : load(text, ignored, &w, &document);
+
+    free(ignored);
+    if (r != 0) {
+        return r == YAML_TEXT_INVALID;
+    }
+    for (const yaml_node_t *n = document.nodes.start; n < document.nodes.top; n++) {
+        if (n->type == YAML_SEQUENCE_NODE) {
+            w.room -=
+                (int64_t)(n->data.sequence.items.top - n->data.sequence.items.start) * COST_OF_ITEM;
+        }
+    }
+    yaml_document_delete(&document);
+    return w.room >= 0;
 }

@@ -25,6 +25,10 @@ enum yaml_text_outcome {
 [[nodiscard]] int yaml_text_load(
     struct bytes text, struct config_problems *problems, yaml_document_t *ret_document);
 
+/* Returns false if a node would need more than @budget bytes to read @text as its settings. A text
+ * with errors fits if it does so up to them. The test itself stays within @budget. */
+bool yaml_text_fits(struct bytes text, uint64_t budget);
+
 /* What anchors mean for one node. */
 struct yaml_sharing {
     int target;        /* of an alias: the node that it repeats; otherwise 0 */
@@ -37,7 +41,11 @@ struct yaml_sharing {
 struct yaml_written {
     yaml_document_t document;
     struct yaml_sharing *sharing; /* by the number of the node */
+    int64_t room;                 /* bytes that are left of the budget; negative: it is exceeded */
 };
+
+/* Takes the memory of a node like @n from the budget. Returns false if that is exceeded. */
+[[nodiscard]] bool yaml_written_spend(struct yaml_written *w, const yaml_node_t *n);
 
 /* Like yaml_text_load(), without the expansion. */
 [[nodiscard]] int yaml_text_load_written(

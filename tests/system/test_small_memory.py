@@ -2,6 +2,7 @@
 import contextlib
 import pathlib
 import re
+import socket
 
 import pytest
 from conftest import LEASEHOLD
@@ -52,6 +53,40 @@ def test_a_table_that_fits_is_taken(node):
     rows = "".join(f"02:00:00:00:{n >> 8:02x}:{n & 255:02x},pc-{n}\n" for n in range(11000))
     assert request(node.path("/run/leasehold/api.sock"), "POST", "/v1/reservations:import?dry-run=yes", f"mac,hostname\n{rows}",
                    {"Content-Type": "text/csv"})[0] == 200
+
+
+def send_yaml(node, method, path, text):
+    status, _, said = request(node.path("/run/leasehold/api.sock"), method, path, text, {"Content-Type": "application/yaml"})
+    return status, said
+
+
+def test_yaml_that_cannot_fit_is_refused_however_short_it_is(node):
+    text = "a0: &a0 [[], [], [], [], []]\n" + "".join(f"a{n + 1}: &a{n + 1} [{f'*a{n},' * 6}]\n" for n in range(6))
+    for route in ("POST /v1/settings:check", "POST /v1/settings:renumber", "PUT /v1/settings", "POST /v1/reservations"):
+        status, said = send_yaml(node, *route.split(), text)
+        assert status == 413 and "too little memory" in said, route
+
+
+def test_settings_that_fit_are_checked(node):
+    rows = "".join(f"  - {{hw-address: '02:00:00:00:{n >> 8:02x}:{n & 255:02x}', address: 10.9.{n >> 7}.{1 + n % 128}, "
+                   f"hostname: pc-{n}}}\n" for n in range(16000))
+    text = "networks:\n- name: far\n  subnets:\n  - subnet: 10.9.0.0/16\n    reservations:\n" + rows.replace("  - ", "    - ")
+    assert send_yaml(node, "POST", "/v1/settings:check", text)[0] == 200
+
+
+def test_readers_hold_only_a_few_large_bodies(node):
+    large = "#" * 20000 + "\nnetworks: 1\n"
+    head = f"POST /v1/settings:check HTTP/1.1\r\nHost: x\r\nContent-Length: {3 * MB}\r\n\r\n"
+    with contextlib.ExitStack() as stack:
+        for _ in range(2):
+            unfinished = stack.enter_context(socket.socket(socket.AF_UNIX))
+            unfinished.connect(str(node.path("/run/leasehold/api.sock")))
+            # More than the socket buffers, so the node has read most of it when this returns.
+            unfinished.sendall(head.encode() + bytes(2 * MB))
+        assert send_yaml(node, "POST", "/v1/settings:check", large)[0] == 503
+        assert send_yaml(node, "POST", "/v1/settings:check", "networks: 1\n")[0] == 422
+        assert send_yaml(node, "PUT", "/v1/settings", large)[0] == 422
+    assert wait_for(lambda: send_yaml(node, "POST", "/v1/settings:check", large)[0] == 422)
 
 
 def test_a_query_gets_a_share(node):

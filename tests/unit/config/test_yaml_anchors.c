@@ -160,3 +160,24 @@ TEST(a_shared_value_can_be_changed_for_all_its_places)
     yaml_splice_set(s, yaml_splice_at(s, "b"), "k", "2");
     assert_ends(s, "a: &a {l: [1], k: 2}\nb: *a\n");
 }
+
+TEST(what_aliases_stand_for_counts_against_a_budget)
+{
+    const struct bytes text = bytes_of_text(
+        "a: &a [1, 1, 1, 1, 1, 1, 1, 1, 1, 1]\n"
+        "b: &b [*a, *a, *a, *a, *a, *a, *a, *a, *a, *a]\n"
+        "c: &c [*b, *b, *b, *b, *b, *b, *b, *b, *b, *b]\n");
+
+    assert_true(yaml_text_fits(text, 1000000));
+    assert_false(yaml_text_fits(text, 500000)); /* by the records of the items */
+    assert_false(yaml_text_fits(text, 100000)); /* by the expanded document */
+    assert_false(yaml_text_fits(text, 1000));
+    assert_true(yaml_text_fits(bytes_of_text("a: [1"), 10000)); /* the reader tells its error */
+}
+
+TEST(a_declaration_of_tags_is_refused)
+{
+    assert_refused("%TAG !a! b\n---\na: 1\n", 0, "remove the line %TAG");
+    assert_refused("# a\r%TAG !a! b\r---\ra: 1\r", 0, "remove the line %TAG");
+    assert_means("%YAML 1.1\n---\na: 100 %TAG # %TAG\n", "{a: 100 %TAG}");
+}

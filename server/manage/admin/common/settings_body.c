@@ -1,12 +1,37 @@
 #include "server/manage/admin/common/settings_body.h"
 
+#include <limits.h>
+#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/memory.h"
 #include "base/strbuf.h"
 #include "proto/level.h"
 #include "proto/settings_table.h"
+#include "server/config/yaml_text.h"
 #include "server/manage/admin/common/feature_level.h"
+
+bool settings_body_fits(const struct http_request *request, struct http_answer *answer)
+{
+    const unsigned budget = memory_limit(UINT_MAX, MEMORY_FOR_YAML);
+
+    if (yaml_text_fits(request->body, budget)) {
+        return true;
+    }
+    http_problemf(
+        answer,
+        MHD_HTTP_CONTENT_TOO_LARGE,
+        "this node has too little memory for so much YAML: reading it would take more than %u "
+        "MB; use a node with more memory, or add reservations by command instead",
+        budget >> 20);
+    return false;
+}
+
+void settings_body_trim(void)
+{
+    (void)malloc_trim(0);
+}
 
 /* A node that has not applied its first entries is about to form a cluster at its own level. */
 static bool read_level(struct call *call, const struct admin_sources *sources)

@@ -3,6 +3,7 @@
 #include <netinet/in.h>
 #include <pwd.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,12 +57,16 @@ struct incoming {
     char *body;
     size_t n;
     bool is_too_long;
-    const char *foreign; /* the refusal of a cross-site request; else nullptr */
+    bool is_large, is_crowded_out; /* it counts in n_large_bodies; there were too many */
+    const char *foreign;           /* the refusal of a cross-site request; else nullptr */
     struct ip4 from;
     int access;         /* 0, or a tokens_outcome */
     struct grant grant; /* its author is empty on the unix socket */
     struct credentials credentials;
 };
+
+/* The bodies above API_CHANGE_MAX that all listeners hold for routes of the role `read`. */
+static atomic_uint n_large_bodies;
 
 static const char *header_of(struct MHD_Connection *connection, const char *name)
 {
@@ -648,6 +653,12 @@ static enum MHD_Result answer_request(
             MHD_HTTP_CONTENT_TOO_LARGE,
             "the body is longer than this path takes: at most %zu bytes",
             body_max(in->route));
+    } else if (in->is_crowded_out) {
+        http_problem(
+            &answer,
+            MHD_HTTP_SERVICE_UNAVAILABLE,
+            "other large requests take the memory of this node; try again, or use another node",
+            nullptr);
     } else {
         (void)http_match(in->route->path, path, request.captures);
         if (check_request(&request, in->route, &answer)) {
@@ -666,12 +677,33 @@ static enum MHD_Result answer_request(
 
 /* --- libmicrohttpd's callbacks --- */
 
+/* Lets the role `read` fill an eighth of the memory with the longest bodies that it may send, and
+ * not one for each connection. Small bodies and the routes of other roles never wait for it. */
+static void admit_large_body(struct incoming *in)
+{
+    const unsigned most =
+        memory_limit(QUERY_GATE_WAITING_MAX * SETTINGS_MAX, MEMORY_FOR_LARGE_BODIES) / SETTINGS_MAX;
+
+    in->is_large = atomic_fetch_add(&n_large_bodies, 1) < most;
+    in->is_crowded_out = !in->is_large;
+    if (in->is_crowded_out) {
+        atomic_fetch_sub(&n_large_bodies, 1);
+    }
+}
+
 /* Appends a chunk of the body. Returns false when out of memory. */
 static bool add_body(struct incoming *in, const char *piece, size_t n)
 {
     if (in->route == nullptr || !is_authorized(in) || in->is_too_long ||
         n > body_max(in->route) - in->n) {
         in->is_too_long = true; /* discard the rest, then send the error */
+        return true;
+    }
+    if (in->route->role == ROLE_READ && in->n + n > API_CHANGE_MAX && !in->is_large &&
+        !in->is_crowded_out) {
+        admit_large_body(in);
+    }
+    if (in->is_crowded_out) {
         return true;
     }
 
@@ -734,6 +766,7 @@ static void on_completed(
     }
     if (in != nullptr) {
         free(in->body);
+        atomic_fetch_sub(&n_large_bodies, in->is_large);
         free(in);
         *request_data = nullptr;
     }

@@ -8,6 +8,7 @@
 #include "proto/dhcp/option.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/common/settings_body.h"
 #include "server/manage/admin/networks/renumber_text.h"
 #include "server/manage/admin/reservations/reservation_walk.h"
 
@@ -41,7 +42,8 @@ void api_renumber_settings(const struct http_request *request, struct http_answe
         return;
     }
 
-    struct call *call = read_subnets(request, answer);
+    struct call *call =
+        settings_body_fits(request, answer) ? read_subnets(request, answer) : nullptr;
 
     if (call != nullptr) {
         const struct subnet_list *before = call->input;
@@ -53,6 +55,7 @@ void api_renumber_settings(const struct http_request *request, struct http_answe
     }
     (void)call_free(call);
     http_answer_seal(answer);
+    settings_body_trim();
     query_gate_leave(request->gate);
 }
 

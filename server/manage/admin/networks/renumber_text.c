@@ -121,6 +121,12 @@ static bool read_word(const char *at, struct word *w)
     return true;
 }
 
+/* Adds @text to a list for renumber_enumerate(), which shows the first few and counts the rest. */
+static void enlist(json_t *list, json_t *text)
+{
+    (void)json_array_append(list, json_array_size(list) < N_SHOWN ? text : json_null());
+}
+
 /* Returns the new text of @w, or nullptr if it has no place. */
 static json_t *place_word(struct mover *m, const struct subnet_move *move, const struct word *w)
 {
@@ -147,7 +153,7 @@ static json_t *place_word(struct mover *m, const struct subnet_move *move, const
         ip4_format(ip4_is_any(last) ? ip4_of(ip4_prefix_last(move->to).value - 1) : last, other));
 
     if (ip4_is_any(first) || ip4_is_any(last)) {
-        (void)json_array_append(m->cut, range);
+        enlist(m->cut, range);
     }
     return range;
 }
@@ -160,7 +166,7 @@ static void write_word(struct mover *m, const char *at, const struct word *w, FI
     json_t *placed = is_inside ? place_word(m, move, w) : nullptr;
 
     if (is_inside && placed == nullptr) {
-        (void)json_array_append(m->stuck, written);
+        enlist(m->stuck, written);
     }
     if (placed != nullptr && !json_equal(placed, written)) {
         m->n_moved++;

@@ -234,7 +234,8 @@ void api_check_settings(const struct http_request *request, struct http_answer *
         return;
     }
 
-    struct settings_file *settings = settings_read(request, answer);
+    struct settings_file *settings =
+        settings_body_fits(request, answer) ? settings_read(request, answer) : nullptr;
     json_t *judgement = settings == nullptr ? nullptr : judge(request, answer, settings, nullptr);
 
     if (judgement != nullptr) {
@@ -242,6 +243,7 @@ void api_check_settings(const struct http_request *request, struct http_answer *
     }
     settings = settings_file_free(settings);
     http_answer_seal(answer);
+    settings_body_trim();
     query_gate_leave(request->gate);
 }
 
@@ -774,7 +776,9 @@ void api_put_settings(const struct http_request *request, struct http_answer *an
 {
     struct put_arguments a = { .version = UINT64_MAX };
     struct settings_file *settings =
-        read_arguments(request, answer, &a) ? settings_read(request, answer) : nullptr;
+        read_arguments(request, answer, &a) && settings_body_fits(request, answer)
+            ? settings_read(request, answer)
+            : nullptr;
     struct renumbering plan = {};
 
     arena_init(&plan.arena);

@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/common/settings_body.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/manage/admin/reservations/change_set.h"
@@ -273,7 +274,7 @@ static struct reservation_default default_of(
 }
 
 /* Parses the body into @ret. It need not repeat the address in @name. Returns false, with 422 in
- * @answer, if it has errors. */
+ * @answer if it has errors, or 413 if its aliases stand for too much. */
 static bool read_body(
     const struct http_request *request,
     struct http_answer *answer,
@@ -281,6 +282,10 @@ static bool read_body(
     struct arena *arena,
     struct single_reservation *ret)
 {
+    if (!settings_body_fits(request, answer)) {
+        return false;
+    }
+
     char text[PREFIX6_TEXT_MAX];
     struct config_problems *problems = calloc(1, sizeof *problems);
     const int r =
