@@ -143,6 +143,8 @@ class Site:
 
     def exchange(self, hosts, step):
         """What each has got. Silence is certain once two later changes have passed the log, and a later answer the cable."""
+        if not hosts:
+            return []
         for one in hosts:
             one.send(step)
         for label in ("a", ""):
