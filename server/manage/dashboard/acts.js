@@ -9,6 +9,7 @@ import { keep, where } from "./state.js";
 import { dynamicLeases, leasedOf, makeStatic } from "./static.js";
 import { act, field, propose } from "./tell.js";
 import { changeEach, doneWith } from "./undo.js";
+import { withoutAddresses } from "./unfix.js";
 import { naming, verbatim } from "./verbatim.js";
 import { exact } from "./words.js";
 
@@ -87,15 +88,7 @@ export const reservedOf = (r) => [r.address, r.reserved6].filter(Boolean).join("
 const subnetOf = (m) => m.leases.find((l) => l.subnet)?.subnet;
 const fixedOf = (m) => reservationsOf(m).filter(reservedOf).filter(mayEdit);
 
-// Keeps a reservation for its options and classes. Likewise for its host name, unless it is for IPv6 alone and one for
-// IPv4 gives the same name. Without an IPv6 part, a DUID beside the MAC address would be required in IPv4 too.
-function unfixOne(m, r) {
-  const isCopy = r.families === "ipv6" && m.reservations.some((other) => other.families !== "ipv6" && other.hostname === r.hostname);
-  const noDuid = r.families !== "ipv6" && r.hw_address && r.reserved6 && { duid: "" };
-  return change(r, (r.options || r.classes || r.boot_file || (r.hostname && m.seen_at && !isCopy)) && { address: "", address6: "", prefixes: "", ...noDuid });
-}
-
-const unfix = async (m) => doneWith(naming`${nameOf(m)} may get another address from now on.`, ...await changeEach(fixedOf(m), (r) => unfixOne(m, r)));
+const unfix = async (m) => doneWith(naming`${nameOf(m)} may get another address from now on.`, ...await changeEach(fixedOf(m), (r) => change(r, withoutAddresses(m, r))));
 
 // Gives the name by a reservation for each card, so that the leases have it too.
 function giveHostName(m, cards) {
@@ -145,9 +138,10 @@ export const machineActs = (m) => mayChangeIn(m.network) && [dynamicLeases(m).le
 
 export function moreActs(m) {
   const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");
+  const open = m.reservations.find((r) => r.subnet && r.subnet === (subnetOf(m) ?? r.subnet) && mayEdit(r)); // a second one would be refused
   return mayChangeIn(m.network) && [cards.length + m.reservations.length > 0 && m.reservations.every(mayEdit) && button("Give a host name", () => giveHostName(m, cards)),
     fixedOf(m).length > 0 && button("No longer static", () => act(mindingFile(() => unfix(m)))),
-    !m.static && button("Reserve an address", () => reserve("", m.hw_address, { subnet: subnetOf(m) })),
+    !m.static && button("Reserve an address", () => (open ? act(() => askToChange(open, m)) : reserve("", m.hw_address, { subnet: subnetOf(m) }))),
     cards.length > 0 && button("Set its gateway or DNS", () => reserve("", cards[0].hw_address, { subnet: cards[0].subnet, title: naming`Gateway and DNS of ${nameOf(m)}`, showsOwn: true }))];
 }
 

@@ -3,6 +3,7 @@
 import { ask } from "./ask.js";
 import { button, h } from "./dom.js";
 import { mayEdit, mindingFile, onlyAdmin, sendEdit } from "./in_settings.js";
+import { namesakesOf } from "./namesakes.js";
 import { act, field, propose } from "./tell.js";
 import { doneWith } from "./undo.js";
 import { naming } from "./verbatim.js";
@@ -58,8 +59,9 @@ const identifierList = (identifiers) => h("dl", { class: "facts" }, identifiers.
  */
 async function askToBlock(id, name) {
   const path = `machines/${encodeURIComponent(id)}`;
-  /** @type {{identifiers: Identifier[], online: boolean}} */
-  const { identifiers, online } = await ask(`/v1/${path}`);
+  /** @type {import("./namesakes.js").Client & {identifiers: Identifier[], online: boolean}} */
+  const client = await ask(`/v1/${path}`);
+  const { identifiers, online } = client;
   const shared = identifiers.filter((one) => one.shared_with);
   propose({
     title: naming`Block ${name}`,
@@ -67,7 +69,8 @@ async function askToBlock(id, name) {
     says: ["It will get no address in any network, by any of these:",
       identifierList(identifiers.filter((one) => !one.shared_with)),
       ...shared.length > 0 ? ["Left out, so that another host keeps its address:",
-        identifierList(shared)] : []],
+        identifierList(shared)] : [],
+      await namesakesOf(client)],
     fields: [reasonField()],
     act: async (/** @type {{comment: string}} */ { comment }) =>
       blocked(name, await sendEdit("POST", `${path}:block`, comment ? { comment } : {}),

@@ -102,6 +102,7 @@ const facts = (all) => h("dl", { class: "facts" }, Object.entries(all).map(([tit
 const when = (at) => (at === "never" ? at : ago(at));
 const mono = (text) => text && h("code", {}, text);
 const addressLink = (address) => (address.includes(":") ? address : link(address, to("address", address)));
+const macsOf = (rows) => rows.map((r) => r.hw_address).filter(Boolean); // a reservation has a row for each
 const lines = (texts) => texts.length > 0 && texts.map((text) => h("div", {}, text));
 
 const leaseRow = (l, m) => h("li", { class: "stack" }, facts({ Lease: [addressLink(leasedOf(l)), `, ${l.state}`], Ends: when(l.expires_at),
@@ -109,7 +110,7 @@ const leaseRow = (l, m) => h("li", { class: "stack" }, facts({ Lease: [addressLi
 h("p", { class: "row" }, leaseActs(l, m)));
 
 export function render(data) {
-  const { machine: m, story, asked_for: options } = data, cards = Object.keys(m.cards), leases = [...m.leases, ...m.leases6],
+  const { machine: m, story, asked_for: options } = data, cards = [...new Set([...Object.keys(m.cards), ...macsOf(m.reservations)])], leases = [...m.leases, ...m.leases6],
     given = m.reservations.find((r) => r.hostname)?.hostname;
   return { title: nameOf(m), content: [
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, verbatim(nameOf(m))), h("p", { class: "row" },
@@ -123,11 +124,11 @@ export function render(data) {
           Registered: lines(m.registrations.map((r) => r.address)),
           Network: m.network && link(m.network, to("networks", m.network)),
           "Address lists": listLinks(data.lists),
-          "DNS name": mono([...leases, ...m.registrations].find((l) => l.dns_name)?.dns_name), Port: verbatim(m.port), MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: verbatim(m.maker) ?? makerOf(m),
+          "DNS name": mono([...leases, ...m.registrations].find((l) => l.dns_name)?.dns_name), Port: verbatim(m.port), MAC: lines(cards.map(mono)) || mono(m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: verbatim(m.maker) ?? makerOf(m),
           "Host name": given !== m.title && verbatim(given),
           "Sends host name": verbatim(m.names.filter((name) => name !== m.title).join(", ")), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
         reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : r.network ? "Reserved without an address" : "Reserved in every network"),
-          h("small", { translate: "no" }, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment !== m.title && r.comment].filter(Boolean).join(", ")),
+          h("small", { translate: "no" }, [r.hostname, ...macsOf(m.reservations.filter((row) => row.id === r.id)), r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment !== m.title && r.comment].filter(Boolean).join(", ")),
           ownOptionsOf(r) && h("p", {}, ownOptionsOf(r)), r.classes && h("p", {}, "Classes: ", verbatim(r.classes)),
           r.tags && h("p", { class: "row" }, "Tags:", r.tags.split(" ").map((tag) => link(verbatim(tag), to("machines", { tag }))))), h("p", { class: "row" }, reservationActs(r, m)))),
         leases.length > 0 && week(data),
