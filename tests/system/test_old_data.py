@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 
 import accounts
@@ -122,6 +123,8 @@ def test_a_node_beside_the_restored_cluster_waits_for_one_button():
             for page in "cluster", "home":
                 owner.go(page)
                 owner.sees("may have old data", "Serve anyway")
+                owner.unfold("If all nodes run")
+                assert set(re.findall("press “(.*?)”", owner.text())) == {"Serve anyway"}
                 owner.looks_right(f"old-data-{page}")
                 assert {b.text for b in owner.driver.find_elements("css selector", "main button") if b.text} \
                     <= {"Serve anyway", "Enter its new address"}

@@ -163,8 +163,15 @@ def test_the_set_up_goes_on_when_its_second_node_was_emptied(office):
         person.start_serving()
         person.click("Open the dashboard")
         person.sees("All is well")
-    assert (address_of(office, 1), address_of(office, 10)) == ("192.168.1.10", "192.168.1.120")
-    assert address_of(office, 20).startswith("192.168.1.1")
+        assert (address_of(office, 1), address_of(office, 10)) == ("192.168.1.10", "192.168.1.120")
+        assert address_of(office, 20).startswith("192.168.1.1")
+
+        first.sh(f"{KILL}; {WIPE}")
+        person.sees("If it was wiped:", "Open its set-up page")
+        person.looks_right("node-gone")
+        first.sh(START)
+        person.until(lambda: person.driver.find_elements("css selector", "script[src$='setup.js']"))
+        person.looks_right("node-wiped")
 
 
 def served(office, last, bridge="lan"):

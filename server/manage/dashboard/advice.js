@@ -2,6 +2,7 @@
 
 import { h, link } from "./dom.js";
 import { mayGoOn, off, offBefore } from "./off.js";
+import { isBarred } from "./old_data.js";
 import { isSingle } from "./state.js";
 import { prose } from "./words.js";
 
@@ -51,11 +52,12 @@ export function stepOf({ steps, jobs }, index, isBeside) {
 }
 
 /**
- * Returns whether a step asks for a recovery, which the confirmation that the others are off does.
+ * Returns whether a step has no button: its job is barred, or it asks for a recovery, which the
+ * confirmation that the others are off does.
  * @type {(alert: Advice, index: number) => boolean}
  */
-const isCovered = ({ jobs }, index) =>
-  jobs?.some(({ step, name }) => step === index && name === "recover") && mayGoOn();
+const isCovered = ({ jobs }, index) => jobs?.some((job) =>
+  job.step === index && (isBarred(job) || (job.name === "recover" && mayGoOn())));
 
 /**
  * @param {Advice} alert

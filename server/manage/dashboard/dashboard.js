@@ -9,6 +9,7 @@ import { menu } from "./dashboard/menu.js";
 import { nodeName, nodeTitle } from "./dashboard/nodes.js";
 import { colourOf, oneOfEachKind } from "./dashboard/problem.js";
 import { isRestarting } from "./dashboard/recovery.js";
+import { leadToSetup, noteSessionEnd, wipedHint } from "./dashboard/session_end.js";
 import { watchForSilence } from "./dashboard/silence.js";
 import { frame, isSingle, state, where } from "./dashboard/state.js";
 import { learnNames } from "./dashboard/verbatim.js";
@@ -115,10 +116,10 @@ function open() {
   return busyWith(load(true));
 }
 
-function askToEnter(error) {
+function askToEnter() {
+  const isNew = page?.module !== enter;
+  if (isNew) noteSessionEnd();
   access.role = "none";
-  const isNew = page?.module !== enter || state.refusal !== error.message;
-  state.refusal = error.message;
   if (!isNew) return;
   closeDialogs();
   draw(at("told"));
@@ -134,7 +135,7 @@ function showGone(error) {
   state.isGone = !!error;
   const others = () => (state.status?.members ?? []).filter((m) => !m.self && m.https).map(enter.continueAt);
   drawChanged("gone", [words, isStale], () => words && h("section", { class: "verdict" }, h("strong", {}, words),
-    !isExpected && [isStale && h("p", {}, "You see the page as it was ", ago(heard), "."), h("p", { class: "row" }, others())]));
+    !isExpected && [isStale && h("p", {}, "You see the page as it was ", ago(heard), "."), h("p", { class: "row" }, others()), !(error instanceof Unable) && wipedHint()]));
 }
 
 // Asks for the status, and returns why there is none.
@@ -161,7 +162,8 @@ async function refresh(isChanged) {
   });
   if (mine !== round && !isChanged) return; // overtaken, perhaps by a sign-in or sign-out
   showGone(error instanceof Refused ? null : error);
-  if (error instanceof Refused) return askToEnter(error);
+  if (error instanceof Refused || error instanceof Unable) leadToSetup();
+  if (error instanceof Refused) return askToEnter();
   if (mine === round && !document.hidden) timer = setTimeout(refresh, PERIOD_MS);
   if (error) return page?.module === home && load(true);
   if (!page || page.module === enter) return open();

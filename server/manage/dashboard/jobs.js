@@ -6,7 +6,7 @@ import { ask, may, mayChange } from "./ask.js";
 import { at, button, h } from "./dom.js";
 import { nodeName, nodeTitle } from "./nodes.js";
 import { awaitedNodes, off, offBefore } from "./off.js";
-import { hasOldData, serveAnyway } from "./old_data.js";
+import { isBarred, serveAnyway } from "./old_data.js";
 import { askToRecover, endRecovery } from "./recovery.js";
 import { state } from "./state.js";
 import { ASKS, act, explain, propose } from "./tell.js";
@@ -208,14 +208,13 @@ export function jobFacts() {
 
 /**
  * Returns the buttons of all jobs that the user can do to a node now. While he can confirm that
- * it is off, the graver jobs wait for that. All would build on this node's data, so a node whose
- * data may be old has none.
+ * it is off, the graver jobs wait for that.
  * @param {number} node
  */
 export function jobButtonsOfNode(node) {
   const isSelf = node === state.status.node;
   return (isSelf ? ["off", "recover"] : ["off", "rejoin", "replace", "remove"])
-    .filter((name) => !hasOldData() && offBefore({ name, node }) === null)
+    .filter((name) => !isBarred({ name }) && offBefore({ name, node }) === null)
     .map((name) => jobButton(name, isSelf ? 0 : node)).filter(Boolean);
 }
 
@@ -226,7 +225,7 @@ export function jobButtonsOfNode(node) {
  */
 export const firstOffered = (jobs = []) => jobs
   .map((job) => (offBefore(job) === null ? job : { ...job, name: "off", node: offBefore(job) }))
-  .find(({ name, node }) => may("admin") && JOBS[name]?.isOffered(node));
+  .find(({ name, node }) => may("admin") && !isBarred({ name }) && JOBS[name]?.isOffered(node));
 
 /** Goes on with a job once the node is back from its recovery. Call it after each status. */
 export async function resumeJob() {

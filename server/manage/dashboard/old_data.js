@@ -6,7 +6,14 @@ import { nodeName, nodeTitle } from "./nodes.js";
 import { state } from "./state.js";
 import { propose } from "./tell.js";
 
-export const hasOldData = () => Boolean(state.status.outage?.old_data);
+const hasOldData = () => Boolean(state.status.outage?.old_data);
+
+/**
+ * Returns whether a job would build on data that may be old, and so has no button.
+ * @param {{name: string}} job
+ */
+export const isBarred = ({ name }) => hasOldData()
+  && ["off", "for-now", "recover", "rejoin", "replace", "remove"].includes(name);
 
 /**
  * A job of jobs.js.

@@ -12,6 +12,7 @@ import { whoAnswers } from "./picture.js";
 import { alertFacts, causesOf, clientsBeside, outlookBeside, problemList } from "./problem.js";
 import { viaProvider } from "./provider.js";
 import { quorumFacts, withoutQuorum } from "./quorum.js";
+import { reportButton } from "./report.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
 import { judgementOf, lookOf, rankChip, verdictFacts } from "./verdict.js";
@@ -66,6 +67,7 @@ export function render() {
       status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},
         link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),
       part("Version", h("p", { class: "row" }, `${nodeTitle(status.node)} runs Leasehold ${status.version}.`,
-        possible > level && [" Its new functions are off until you finish the upgrade.", jobButton("finish-upgrade")])))),
+        possible > level && [" Its new functions are off until you finish the upgrade.", jobButton("finish-upgrade")])),
+      part("Report a problem", h("p", { class: "row" }, reportButton(), h("small", {}, "The file has this node's status and activity, with the names of clients."))))),
   ] };
 }

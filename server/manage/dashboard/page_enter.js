@@ -8,6 +8,7 @@ import { keep, state, where } from "./state.js";
 import { meetProvider, providerDoor, viaProvider } from "./provider.js";
 import { changeOwnPassword } from "./password_dialog.js";
 import { recoveryNote } from "./recovery.js";
+import { leadToSetup, sessionEndNote } from "./session_end.js";
 import { signInForm } from "./sign_in_form.js";
 import { act, tell } from "./tell.js";
 import { naming } from "./verbatim.js";
@@ -25,6 +26,7 @@ async function signIn(body, path = "/v1/session") {
     return true;
   } catch (error) {
     refuse(error);
+    if (error instanceof Unable) leadToSetup();
     return false;
   }
 }
@@ -41,6 +43,7 @@ export async function arrive() {
 
 const signOut = () => act(async () => {
   await ask("/v1/session", { method: "DELETE" });
+  access.role = "none";
   draw(refusal);
   return { told: "You are signed out." };
 });
@@ -61,7 +64,7 @@ export const continueAt = (member) => nodeLink(`Continue at ${nodeName(member.no
 export function render() {
   return { title: "Sign in", content: h("section", { class: "door" },
     h("span", { class: "mark large", "aria-hidden": "true" }, Array.from({ length: 6 }, () => h("i"))),
-    h("h1", {}, "Sign in"), recoveryNote(), refusal, providerDoor(refuse), signInForm(signIn),
+    h("h1", {}, "Sign in"), recoveryNote() || sessionEndNote(), refusal, providerDoor(refuse), signInForm(signIn),
     h("details", {}, h("summary", {}, "No password, or forgotten?"), h("div", { class: "stack" },
       h("p", {}, `Enter a token in its place. Or run this on the node ${location.hostname}, for a link that signs you in:`),
       h("pre", {}, h("code", {}, "leasehold dashboard")),

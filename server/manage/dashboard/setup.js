@@ -5,6 +5,7 @@ import { ask, learnRole, may, Refused } from "./ask.js";
 import { changed, frame, state } from "./state.js";
 import { resumeJob } from "./jobs.js";
 import * as enter from "./page_enter.js";
+import { leadToSetup, noteSessionEnd } from "./session_end.js";
 import { askForCode, offerWays } from "./setup_begin.js";
 import { showProgress, showTasks } from "./setup_finish.js";
 import { DASHBOARD_PATH, openDashboard, screen } from "./setup_parts.js";
@@ -55,6 +56,8 @@ function showAbsence() {
 }
 
 function showSignIn() {
+  noteSessionEnd();
+  leadToSetup();
   document.querySelector("dialog").close();
   draw(at("content"), enter.render().content);
 }

@@ -2,7 +2,7 @@
 
 import { busyWith } from "./busy.js";
 
-export const state = { status: null, refusal: "", isGone: false };
+export const state = { status: null, isGone: false };
 export const frame = {}; // dashboard.js puts its functions here, so that no page imports it
 
 export const isSingle = () => state.status?.members.length === 1 && state.status.former_members.length === 0 && !state.status.lacks_partner;

@@ -73,7 +73,7 @@ export function propose({ title, says = [], fields = [], verb, isGrave = false, 
       dialog.close();
       finish(result);
     } catch (error) {
-      if (error instanceof Refused) dialog.close();
+      if (error instanceof Refused) changed(); // the page that asks to sign in closes the dialog
       draw(refusal, h("p", {}, whyNot(error)), error.problem?.problems?.map((p) => h("p", {}, prose(sentence(p.text)))));
       refusal.scrollIntoView({ block: "nearest" });
     }
