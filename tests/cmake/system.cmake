@@ -147,6 +147,7 @@ system_test(setup_review TIMEOUT 600)
 system_test(witness)
 system_test(verdict)
 system_test(dashboard_words)
+system_test(dashboard_says)
 system_test(dashboard_edits TIMEOUT 600)
 system_test(one_message TIMEOUT 400)
 system_test(two_nodes TIMEOUT 400)
@@ -160,6 +161,7 @@ system_test(unused_addresses)
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
   system.dashboard_names system.dashboard_static system.dashboard_reserved system.accounts_browser system.prefix_sources
   system.jobs system.one_message system.dashboard_words system.spreadsheet system.dashboard_edits system.undo
+  system.dashboard_says
   system.reach
   PROPERTIES RESOURCE_LOCK browser1 COST 800)
 set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit

@@ -100,6 +100,7 @@ add_library(admin STATIC
   common/phrase.c
   common/secret_call.c
   common/settings_body.c
+  common/shown_name.c
   drift/edited.c
   drift/outdated.c
   drift/yaml_lines.c

@@ -40,7 +40,7 @@ export async function load({ rest: [name = "-"], query: { from, family, offset }
 }
 
 const blockName = (address, size) => address.split(".").map((part, i) => (256 ** (3 - i) < size ? "*" : part)).join(".");
-const nameOf = (cell) => cell.label ?? (cell.what !== "blocked" ? cell.comment : null) ?? cell.hostname ?? cell.hw_address ?? cell.client_id;
+const nameOf = (cell) => cell.label ?? (cell.what !== "blocked" ? cell.comment : null) ?? cell.name ?? cell.hw_address ?? cell.client_id;
 
 function wordsOf(cell) {
   if (cell.state === "held") return ["Another host used it. Nobody gets it until ", exact(cell.held_until), "."];

@@ -33,21 +33,33 @@ static const struct variable variables[] = {
 
 static_assert(ARRAY_LENGTH(variables) + 3 <= HOOK_VARIABLES_MAX, "and PATH, CLUSTER, BOUND");
 
-static bool is_harmless(const char *text)
+/* Returns whether a shell takes @value for one plain word. A client's own name may also have what
+ * latin_original() leaves in it, and gets a hyphen for each space. */
+static bool make_harmless(char *value, bool is_own_name)
 {
     static const char harmless[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                    "._:/+-";
 
-    return text[0] != '\0' && text[strspn(text, harmless)] == '\0';
+    for (char *c = value + strspn(value, harmless); *c != '\0'; c += strspn(c, harmless)) {
+        if (!is_own_name || ((unsigned char)*c < 0x80 && *c != '%' && *c != ' ')) {
+            return false;
+        }
+        if (*c == ' ') {
+            *c = '-';
+        }
+        c++;
+    }
+    return value[0] != '\0';
 }
 
 static void add(struct hook_environment *env, unsigned *n, const char *name, const char *value)
 {
-    int length = snprintf(env->text[*n], HOOK_VARIABLE_MAX, "%s=%s", name, value);
+    char *text = env->text[*n];
+    const int length = snprintf(text, HOOK_VARIABLE_MAX, "%s=%s", name, value);
 
-    if (is_harmless(value) && length > 0 && length < HOOK_VARIABLE_MAX) {
-        env->at[*n] = env->text[*n];
-        (*n)++;
+    if (length > 0 && length < HOOK_VARIABLE_MAX &&
+        make_harmless(text + strlen(name) + 1, strcmp(name, "LEASEHOLD_CLIENT_HOSTNAME") == 0)) {
+        env->at[(*n)++] = text;
     }
 }
 

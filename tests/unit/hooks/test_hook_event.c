@@ -74,6 +74,14 @@ TEST(what_a_shell_could_take_for_more_is_no_variable)
     }
 }
 
+TEST(the_own_name_of_a_client_keeps_its_letters_and_is_one_word)
+{
+    make("{\"hostname\": \"Gost-41\", \"client_hostname\": \"Гость 41%AA\"}");
+    assert_string_equal(value_of("CLIENT_HOSTNAME"), "Гость-41%AA");
+    make("{\"client_hostname\": \"Гость$(id)\"}");
+    assert_null(value_of("CLIENT_HOSTNAME"));
+}
+
 TEST(a_value_that_is_too_long_is_no_variable)
 {
     char json[1000];

@@ -1,5 +1,6 @@
 #include "server/manage/admin/acts/act.h"
 #include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/shown_name.h"
 #include "server/manage/admin/leases/list.h"
 #include "server/manage/admin/leases/one_lease.h"
 #include "server/manage/admin/machines/machines.h"
@@ -111,7 +112,6 @@ static void add_lease(void *data, const struct found_lease *found, struct instan
         l->hw_address.n > 0    ? LEASE_COLUMN_HW_ADDRESS
         : found->v6 != nullptr ? LEASE_COLUMN_DUID
                                : LEASE_COLUMN_CLIENT_ID,
-        LEASE_COLUMN_HOSTNAME,
         LEASE_COLUMN_NETWORK,
     };
 
@@ -126,8 +126,13 @@ static void add_lease(void *data, const struct found_lease *found, struct instan
         texts[i][lease_cell_text(&cell, texts[i])] = '\0';
     }
 
+    const struct bytes called = shown_name(l->hostname, l->client_hostname);
+    char name[HOSTNAME_MAX + 1];
+
+    (void)snprintf(name, sizeof name, "%.*s", BYTES_ARG(called));
+
     const struct act_texts shown = {
-        lease_address_format(&found->address, address), texts[0], texts[1], texts[2]
+        lease_address_format(&found->address, address), texts[0], name, texts[1]
     };
 
     act_add(

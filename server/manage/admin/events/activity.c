@@ -11,6 +11,7 @@
 #include "server/manage/admin/common/handler.h"
 #include "server/manage/admin/common/phrase.h"
 #include "server/manage/admin/common/recent_events.h"
+#include "server/manage/admin/common/shown_name.h"
 #include "server/manage/admin/events/removed_reservation.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/services/json/member.h"
@@ -131,7 +132,7 @@ static bool print_macs(FILE *out, const json_t *entries)
 }
 
 /* Builds the query for what the clients in @entries are called: a `host` name, the `comment` of a
- * reservation, or a `label`. */
+ * reservation, or a `label`. Each is in the columns of a lease's names. */
 static char *names_sql(const json_t *entries)
 {
     char *sql = nullptr;
@@ -149,13 +150,12 @@ static char *names_sql(const json_t *entries)
         out,
         "), leased AS (SELECT address FROM (SELECT address, hw_address FROM lease LIMIT %d)"
         " WHERE hw_address IN macs)"
-        " SELECT * FROM (SELECT 'host' AS kind, replace(hw_address, ':', '') AS mac, hostname AS "
-        "name"
-        " FROM leases WHERE address_n IN leased"
+        " SELECT * FROM (SELECT 'host' AS kind, replace(hw_address, ':', '') AS mac,"
+        " hostname, client_hostname FROM leases WHERE address_n IN leased"
         " LIMIT (SELECT count(*) FROM leased))" /* stops the scan at the last match */
-        " UNION ALL SELECT 'comment', lower(hex(hw_address)), CAST(comment AS TEXT)"
+        " UNION ALL SELECT 'comment', lower(hex(hw_address)), CAST(comment AS TEXT), NULL"
         " FROM (SELECT hw_address, comment FROM reservation LIMIT %d) WHERE hw_address IN macs"
-        " UNION ALL SELECT 'label', lower(hex(value)), CAST(comment AS TEXT) FROM label"
+        " UNION ALL SELECT 'label', lower(hex(value)), CAST(comment AS TEXT), NULL FROM label"
         " WHERE kind = 'hw-address' AND value IN macs",
         n_rows,
         n_rows);
@@ -182,8 +182,8 @@ static json_t *name_of(const json_t *values, const json_t *names, const char *ki
         const json_t *row = json_array_get(names, i);
 
         if (strcmp(member_text(row, "mac"), hex) == 0 &&
-            strcmp(member_text(row, "kind"), kind) == 0 && member_text(row, "name")[0] != '\0') {
-            return json_object_get(row, "name");
+            strcmp(member_text(row, "kind"), kind) == 0 && shown_name_of_row(row) != nullptr) {
+            return shown_name_of_row(row);
         }
     }
     return nullptr;

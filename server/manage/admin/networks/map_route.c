@@ -5,6 +5,7 @@
 #include "server/dhcp/exchange/holds.h"
 #include "server/dhcp/policy/admission.h"
 #include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/common/shown_name.h"
 #include "server/manage/admin/leases/columns.h"
 #include "server/manage/admin/leases/lent.h"
 #include "server/manage/admin/leases/oui.h"
@@ -417,6 +418,7 @@ static json_t *detail_json(const struct detail *d)
     add_cell(row, "hostname", (struct lease_cell){ .kind = LEASE_CELL_TEXT, .bytes = d->name });
     add_cell(
         row, "hw_address", lease_cell_of(LEASE_COLUMN_HW_ADDRESS, &d->lease, nullptr, nullptr));
+    add_note(row, "name", shown_name(d->name, d->lease.client_hostname));
     add_note(row, "label", d->label);
     add_note(row, "comment", d->comment);
     for (size_t i = 0; d->has_lease && i < sizeof of_lease / sizeof *of_lease; i++) {

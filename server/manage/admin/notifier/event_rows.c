@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "server/manage/admin/common/event_text.h"
+#include "server/manage/admin/common/shown_name.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/services/json/member.h"
 #include "server/services/json/rows.h"
@@ -48,6 +49,22 @@ static bool is_hex(const char *text)
     return text[strspn(text, "0123456789abcdef:")] == '\0';
 }
 
+#define LABEL_OF_MAC                                                \
+    "SELECT label AS hostname, NULL AS client_hostname FROM labels" \
+    " WHERE kind = 'hw-address' AND value = '%s'"
+
+/* Gives @event the first name in @rows_take, which have the columns of a lease's names. */
+static void set_name(json_t *event, json_t *rows_take)
+{
+    json_t *name = nullptr;
+
+    for (size_t i = 0; name == nullptr && i < json_array_size(rows_take); i++) {
+        name = shown_name_of_row(json_array_get(rows_take, i));
+    }
+    (void)json_object_set(event, "name", name);
+    json_decref(rows_take);
+}
+
 /* Adds the name of a new client, which its event lacks: its label, or its lease's host name. IPv6
  * leases have no index, so their name comes from the lease event shortly before. */
 static void add_name(const char *database, json_t *event)
@@ -63,11 +80,11 @@ static void add_name(const char *database, json_t *event)
     bool is_ipv4 = ip4_parse(member_text(event, "address"), &address);
     json_t *rows = query(
         database,
-        "SELECT coalesce((SELECT label FROM labels WHERE kind = 'hw-address' AND value = '%s'),"
-        " (SELECT coalesce(hostname, client_hostname) FROM leases"
-        "  WHERE address_n = %u AND hw_address = '%s'),"
-        " (SELECT hostname FROM events WHERE sequence BETWEEN %lld AND %lld"
-        "  AND duid = replace('%s', ':', '') ORDER BY sequence DESC LIMIT 1)) AS name",
+        LABEL_OF_MAC " UNION ALL SELECT hostname, client_hostname FROM leases"
+                     "  WHERE address_n = %u AND hw_address = '%s'"
+                     " UNION ALL SELECT * FROM (SELECT hostname, client_hostname FROM events"
+                     "  WHERE sequence BETWEEN %lld AND %lld AND duid = replace('%s', ':', '')"
+                     "  ORDER BY sequence DESC LIMIT 1)",
         mac,
         address.value,
         mac,
@@ -75,8 +92,7 @@ static void add_name(const char *database, json_t *event)
         sequence,
         duid);
 
-    (void)json_object_set(event, "name", json_object_get(json_array_get(rows, 0), "name"));
-    json_decref(rows);
+    set_name(event, rows);
 }
 
 /* Names the client that a backup server has answered as Activity does. Only its MAC is known. */
@@ -90,16 +106,14 @@ static void add_name_by_mac(const char *database, json_t *event)
 
     json_t *rows = query(
         database,
-        "SELECT coalesce((SELECT label FROM labels WHERE kind = 'hw-address' AND value = '%s'),"
-        " (SELECT max(nullif(comment, '')) FROM reservations WHERE hw_address = '%s'),"
-        " (SELECT max(coalesce(hostname, client_hostname)) FROM leases WHERE hw_address = '%s'))"
-        " AS name",
+        LABEL_OF_MAC
+        " UNION ALL SELECT comment, NULL FROM reservations WHERE hw_address = '%s'"
+        " UNION ALL SELECT hostname, client_hostname FROM leases WHERE hw_address = '%s'",
         mac,
         mac,
         mac);
 
-    (void)json_object_set(event, "name", json_object_get(json_array_get(rows, 0), "name"));
-    json_decref(rows);
+    set_name(event, rows);
 }
 
 bool event_rows_read(

@@ -8,6 +8,7 @@
 #include "server/config/values.h"
 #include "server/import/rsc_script.h"
 #include "server/manage/admin/common/loop_read.h"
+#include "server/manage/admin/common/shown_name.h"
 #include "server/manage/admin/reservations/router_charset.h"
 #include "server/manage/admin/status/status.h"
 #include "server/services/dns/answer/nameserver.h"
@@ -80,7 +81,7 @@ static struct bytes name_at4(const struct store *s, struct ip4 address)
     return name_among(
         store_label(s, l.client_key, l.hw_address),
         network_map_reservation_of_client(map, subnet, &client),
-        l.hostname);
+        shown_name(l.hostname, l.client_hostname));
 }
 
 static struct bytes name_at6(const struct store *s, struct prefix6 address)
@@ -94,7 +95,7 @@ static struct bytes name_at6(const struct store *s, struct prefix6 address)
     return name_among(
         store_label(s, (struct bytes){}, l.client.hw_address),
         rules6_reservation_of(map, network6_locate(map, address).network, &l.client),
-        l.hostname);
+        shown_name(l.hostname, l.client_hostname));
 }
 
 static struct member member_at(const struct store *s, struct ip address, struct arena *arena)
