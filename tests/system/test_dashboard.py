@@ -77,7 +77,7 @@ def test_all_files_together_are_small_and_each_is_used(lab):
     assert wait_for(lambda: lab.nodes[1].get("/healthz"))
     served = [ask_for_text(lab.nodes[1], "GET", f"/dashboard/{os.path.basename(path)}") for path in FILES]
     assert {status for status, _, _ in served} == {200}
-    assert len(gzip.compress("".join(text for _, _, text in served).encode())) < 178000
+    assert len(gzip.compress("".join(text for _, _, text in served).encode())) < 181000
     used, waiting = set(), ["dashboard.html", "setup.html"]
     while waiting:
         used.add(name := waiting.pop())
@@ -288,7 +288,7 @@ def test_a_role_sees_only_the_buttons_that_it_may_use(lab, page, role, buttons):
     for place in ("cluster", "backups", "receivers", "tokens", f"stranger/lan/{SERVER}"):
         page.go(place)
         seen += page.value_of(lambda: [button.text for button in page.driver.find_elements("css selector", "#content button")])
-    assert seen == ["Download the certificates", *buttons]
+    assert seen == ["Save the status", "Download the certificates", *buttons]
 
 
 def test_an_unknown_address_leads_to_the_first_page(lab, page):

@@ -168,6 +168,9 @@ def test_the_badge_says_partly_and_undo_restores_the_reservation_that_was_there(
     assert reserved(lab) == sorted([lab.four[NAS], prefix])
     make_dynamic(page)
     page.until(lambda: badges(page) == [])
+    (kept,) = added(lab)
+    assert (kept["address"], kept["reserved6"], kept["comment"]) == (None, None, "its own")
+    ask(lab, f"reservations/{kept['id']}", "DELETE")
 
 
 def test_a_client_keeps_the_host_name_of_its_ipv4_reservation(lab, page):

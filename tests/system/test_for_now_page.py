@@ -60,7 +60,7 @@ def go_on_without_it(owner, survivor):
     owner.sign_in("admin", PASSWORD)
     owner.go("cluster")
     owner.until(lambda: [b.text for b in owner.driver.find_elements("css selector", "main button")]
-                == ["gw-a is off", "Enter its new address"])
+                == ["gw-a is off", "Enter its new address", "Save the status"])
     owner.looks_right("for-now-cluster")
     assert violations(owner) == []
     owner.go("home")

@@ -127,7 +127,7 @@ def test_a_node_beside_the_restored_cluster_waits_for_one_button():
                 assert set(re.findall("press “(.*?)”", owner.text())) == {"Serve anyway"}
                 owner.looks_right(f"old-data-{page}")
                 assert {b.text for b in owner.driver.find_elements("css selector", "main button") if b.text} \
-                    <= {"Serve anyway", "Enter its new address"}
+                    <= {"Serve anyway", "Enter its new address", "Save the status"}
             owner.click("Serve anyway")
             owner.sees("two clients may get the same address")
             owner.looks_right("old-data-question")
