@@ -75,7 +75,8 @@ def test_a_client_has_one_name_and_a_block_tells_of_its_namesakes(lab, page):
     page.looks_right("activity-names")
     sample = ask(lab, "machines:revoke?network=lan&dry-run=yes", "POST")["sample"]
     assert {hit["name"] for hit in sample} == {"Гость-41", "гость-41", "given"}
-    assert {cell["address"]: cell.get("name") for cell in ask(lab, "networks/lan/map?details=yes")["addresses"]}[address] == "Гость-41"
+    cells = ask(lab, "networks/lan/map?details=yes")["addresses"]
+    assert [cell["name"] for cell in cells if cell["address"] == address] == ["Гость-41"]
 
 
 def test_the_status_is_saved_and_the_end_of_a_session_is_explained(lab, page):

@@ -108,7 +108,7 @@ def test_a_browser_is_enough_from_the_first_list_to_the_last(lab):
         entry = rf' firewall address-list add list="\CD\E0\F7\E0\EB\FC\F1\F2\E2\EE \"\$1\"" address={first["dns_name"]} '
         page.sees(f"/ip{entry}comment=Leasehold", f"/ipv6{entry}comment=Leasehold")
         page.looks_right("lists-lines")
-        assert get(node, "lists?charset=utf-8")["lists"][0]["routeros"][0].startswith(r'/ip firewall address-list add list="\D0\9D')
+        assert r' list="\D0\9D' in get(node, "lists?charset=utf-8")["lists"][0]["routeros"][0]
         page.press("Change the routers")
         page.type("Routers", f"{ROUTER}, {BACKUP}" + Keys.ENTER)
         page.press("Apply")

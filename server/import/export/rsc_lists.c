@@ -32,10 +32,14 @@ json_t *rsc_script_fixed_entry(struct bytes name, const char *address, const cha
 
 json_t *rsc_script_follow_list(struct bytes name, const char *dns_name)
 {
-    return json_pack(
-        "[oo]",
-        entry_of("/ip", name, dns_name, "Leasehold"),
-        entry_of("/ipv6", name, dns_name, "Leasehold"));
+    json_t *entries = json_array();
+
+    if (json_array_append_new(entries, entry_of("/ip", name, dns_name, "Leasehold")) != 0 ||
+        json_array_append_new(entries, entry_of("/ipv6", name, dns_name, "Leasehold")) != 0) {
+        json_decref(entries);
+        return nullptr;
+    }
+    return entries;
 }
 
 bool rsc_can_name(const struct address_list *list)

@@ -19,8 +19,8 @@ const namesOf = (m) => [m.title, m.names[0]].filter(Boolean).map((name) => name.
 /** @param {string} search */
 async function find(search) {
   const query = new URLSearchParams({ search, limit: `${SEARCHED}` });
-  /** @type {{machines: Client[]}} */
-  const { machines } = await ask(`/v1/machines?${query}`).catch(() => ({ machines: [] }));
+  /** @type {{machines?: Client[]}} */
+  const { machines = [] } = await ask(`/v1/machines?${query}`).catch(() => ({}));
   return machines.filter((other) => namesOf(other).includes(search));
 }
 
