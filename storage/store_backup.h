@@ -12,6 +12,8 @@
  */
 #define BACKUP_KEY_KIND "backup"
 #define BACKUP_KEY_NAME "passphrase"
+/* The secret of this kind and that name shows store_backup_former_account(). */
+#define BACKUP_KEY_END_KIND "backup-ended"
 
 constexpr int BACKUP_SALT_SIZE = 16;
 constexpr int BACKUP_KEY_SIZE = 32;
@@ -25,9 +27,16 @@ struct backup_key {
 struct store;
 struct store_pin;
 
+/* Returns the cluster's backup key, or nullptr. */
+const struct backup_key *store_backup_key(const struct store *s);
+
 /* Returns the name of the account whose password is the backup passphrase. The name is empty if an
  * operator has set a passphrase of its own, and nullptr if there is no backup key. */
 const char *store_backup_account(const struct store *s);
+
+/* Returns the name of the account with which the cluster has lost its backup key. The name is empty
+ * if an operator wants no key, and nullptr if there is one, or has never been. */
+const char *store_backup_former_account(const struct store *s);
 
 /* Records in the backup of @p whether its node has lent spare addresses whose leases are not in the
  * database yet. A restore then keeps the spare addresses held, as a recovery does. */
@@ -64,6 +73,10 @@ unsigned store_pin_count_damaged(const struct store_pin *p);
 
 /* Returns whether @image has a sealed part, and then sets the salt of @ret_key. */
 bool store_backup_is_sealed(struct bytes image, struct backup_key *ret_key);
+
+/* Returns the name of the account whose password opens @image, into which it points. The name is
+ * empty if the backup does not say. */
+struct bytes store_backup_opener(struct bytes image);
 
 enum store_unseal_outcome {
     STORE_WRONG_KEY = 1, /* or somebody has changed the backup */

@@ -11,7 +11,7 @@
  * for a backup. A public key would gain little, since each node has the secrets themselves.
  */
 
-const struct backup_key *backup_secrets_key(const struct store *s)
+const struct backup_key *store_backup_key(const struct store *s)
 {
     const struct cluster_secret *row = store_secret(s, BACKUP_KEY_KIND, BACKUP_KEY_NAME);
 
@@ -26,6 +26,13 @@ const char *store_backup_account(const struct store *s)
     const struct cluster_secret *row = store_secret(s, BACKUP_KEY_KIND, BACKUP_KEY_NAME);
 
     return row == nullptr ? nullptr : (const char *)row->shown.at;
+}
+
+const char *store_backup_former_account(const struct store *s)
+{
+    const struct cluster_secret *row = store_secret(s, BACKUP_KEY_END_KIND, BACKUP_KEY_NAME);
+
+    return row == nullptr || store_backup_key(s) != nullptr ? nullptr : (const char *)row->shown.at;
 }
 
 bool backup_secrets_include(struct bytes kind)

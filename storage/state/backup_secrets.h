@@ -8,9 +8,6 @@
 /* Selects the secrets for the sealed (encrypted) part of a backup, and tracks those that a restore
  * lacks. Private to storage/. */
 
-/* Returns the cluster's backup key, or nullptr. */
-const struct backup_key *backup_secrets_key(const struct store *s);
-
 /* Returns whether a backup includes the secrets of @kind. The others belong to the old nodes, such
  * as the roster and the join tokens, and would let those nodes into a restored cluster. */
 bool backup_secrets_include(struct bytes kind);

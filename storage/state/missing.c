@@ -89,8 +89,25 @@ static void add_lacking(const struct store *s, struct bytes from, struct strbuf 
     }
 }
 
+struct bytes store_backup_opener(struct bytes image)
+{
+    struct bytes names = {};
+    struct missing_item first;
+    const bool is_named = image_part(image, IMAGE_PART_SECRET_NAMES, &names) &&
+                          missing_next(&names, &first) && is(first.kind, BACKUP_KEY_KIND);
+
+    return is_named ? first.name : bytes_of_text("");
+}
+
 void backup_secrets_list(const struct store *s, struct strbuf *list)
 {
+    const char *opener = store_backup_account(s);
+
+    /* For store_backup_opener(). No version takes an item of this kind for a missing one. */
+    if (opener != nullptr && opener[0] != '\0') {
+        missing_add(
+            list, (struct missing_item){ bytes_of_text(BACKUP_KEY_KIND), bytes_of_text(opener) });
+    }
     add_lacking(s, store_missing(s), list);
     for (unsigned i = 0; i < ARRAY_LENGTH(secret_kinds); i++) {
         const struct cluster_secret *row = nullptr;
@@ -115,7 +132,7 @@ int backup_secrets_note_missing(struct store *s, struct bytes image)
 
     /* An older backup has no list. Assume that it had a receiver of notifications, or nobody would
      * learn that this is gone. */
-    if (!image_part(image, IMAGE_PART_SECRET_NAMES, &names) && backup_secrets_key(s) == nullptr) {
+    if (!image_part(image, IMAGE_PART_SECRET_NAMES, &names) && store_backup_key(s) == nullptr) {
         names = bytes_of_text("receiver");
     }
     add_lacking(s, names, &list);

@@ -121,7 +121,7 @@ static int write_notes(struct writing *w)
 static int write_backup_parts(struct writing *w, struct image_header header)
 {
     const struct store *s = w->pin->state;
-    const struct backup_key *key = backup_secrets_key(s);
+    const struct backup_key *key = store_backup_key(s);
     int r = write_notes(w);
 
     if (r != 0 || key == nullptr) {
