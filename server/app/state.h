@@ -54,14 +54,21 @@ struct app_backup {
     struct instant started_at, next_look, retry_at; /* monotonic */
     char dir[PATH_MAX];                             /* of the daily ones */
     struct followed_record daily, timer;
-    uint64_t saved_ms;   /* of the last success of either */
-    const char *error;   /* why the last one of either failed; nullptr if none did */
-    int64_t saved_up_ms; /* as in struct daily_clock */
-    bool was_current;    /* the node has caught up with a quorum since its start */
+    uint64_t saved_ms;              /* of the last success of either */
+    const char *error;              /* why the last one of either failed; nullptr if none did */
+    int64_t saved_up_ms;            /* as in struct daily_clock */
+    bool was_current;               /* the node has caught up with a quorum since its start */
+    uint8_t salt[BACKUP_SALT_SIZE]; /* of the key of the newest daily one, as far as it is known */
+    struct instant extra;           /* the time in the name of the last extra one */
+    struct instant extra_until;     /* monotonic; until then, the next extra one replaces it */
     bool is_working;
     uv_work_t work;
 
-    struct { /* the worker's */
+    struct {              /* the worker's */
+        bool is_extra;    /* it is for a new key, and not for a new day */
+        bool is_needless; /* the newest backup has that key already */
+        uint8_t salt[BACKUP_SALT_SIZE];
+        struct daily_times times;
         struct backup_record record;
         struct daily_room room;
         struct lent_copy lent;

@@ -20,6 +20,8 @@
  * The threats to these backups, and the defence against each:
  * - An admin has a node write or read another file: The directory of the daily backups is fixed,
  *   and no setting names a path. A download chooses among the files of the rotation, by name.
+ * - The node's group, which has the role `read`, guesses the passphrase: Only the node's user can
+ *   open the directory and the files.
  * - A flipped bit spoils every backup: Each is restored on trial before an older one is deleted. A
  *   row is repaired only if the digest then agrees. A flip that leaves a valid row of history is
  *   not noticed. With each new backup, the node deletes those whose checksums no longer match.
@@ -55,6 +57,40 @@ struct instant daily_after_newest(const struct rotation *r, struct instant now)
 {
     (void)rotation_visit(r, move_past, &now); /* saving reports any error */
     return now;
+}
+
+struct newest {
+    const uint8_t *salt;
+    bool is_seen, has_salt;
+};
+
+static void compare_salt(void *data, const struct rotation_file *file)
+{
+    struct newest *newest = data;
+    struct backup_key key;
+    uint8_t *image = nullptr;
+    size_t n = 0;
+
+    if (!newest->is_seen && config_read_file(file->path, (size_t)file->n_bytes, &image, &n) == 0) {
+        newest->has_salt = store_backup_is_sealed(bytes_of(image, n), &key) &&
+                           memcmp(key.salt, newest->salt, sizeof key.salt) == 0;
+        free(image);
+    }
+    newest->is_seen = true;
+}
+
+bool daily_newest_has_salt(const struct rotation *r, const uint8_t salt[BACKUP_SALT_SIZE])
+{
+    struct newest newest = { .salt = salt };
+
+    return rotation_visit(r, compare_salt, &newest) == 0 && newest.has_salt;
+}
+
+static void delete_if_saved_at(void *data, const struct rotation_file *file)
+{
+    if (file->saved_at.ms == ((const struct instant *)data)->ms) {
+        (void)unlink(file->path); /* or it goes in its turn */
+    }
 }
 
 struct scrub {
@@ -105,7 +141,7 @@ static int save_and_scrub(
 unsigned daily_save(
     const struct rotation *r,
     struct bytes image,
-    struct instant now,
+    struct daily_times times,
     const struct daily_room *room,
     char ret_error[BACKUP_ERROR_MAX])
 {
@@ -125,8 +161,11 @@ unsigned daily_save(
         return 0;
     }
 
-    int error = save_and_scrub(r, image, now, name, &scrub);
+    int error = save_and_scrub(r, image, times.now, name, &scrub);
 
+    if (error == 0 && times.replaced.ms != 0 && times.replaced.ms != times.now.ms) {
+        error = rotation_visit(r, delete_if_saved_at, &times.replaced);
+    }
     if (error == 0) {
         error = rotation_prune(r, name, older, &n_deleted);
         log_info(

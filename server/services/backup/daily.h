@@ -3,6 +3,7 @@
 
 #include "server/services/backup/record.h"
 #include "server/services/backup/rotation.h"
+#include "storage/store_backup.h"
 
 /*
  * The backups that a node makes by itself: a rotation in DAILY_DIR of its data directory.
@@ -38,6 +39,9 @@ bool daily_is_due(const struct backup_record *record, struct daily_clock clock);
  * backups stay, so a clock that was reset must not put new ones first. */
 struct instant daily_after_newest(const struct rotation *r, struct instant now);
 
+/* Returns whether the newest backup is sealed with the key that has @salt. */
+bool daily_newest_has_salt(const struct rotation *r, const uint8_t salt[BACKUP_SALT_SIZE]);
+
 /* In bytes. */
 struct daily_room {
     uint64_t space;   /* for all files of the node */
@@ -45,12 +49,18 @@ struct daily_room {
     uint64_t reserve; /* what must stay free for the node to serve */
 };
 
+/* The times in the names of backups. */
+struct daily_times {
+    struct instant now;      /* of the new one */
+    struct instant replaced; /* of one that it replaces; 0: none */
+};
+
 /* Saves @image if there is room, and only then deletes the backups that are damaged or beyond the
- * limits. Writes why it has failed, or "". Returns the number of damaged ones. */
+ * limits, or replaced. Writes why it has failed, or "". Returns the number of damaged ones. */
 unsigned daily_save(
     const struct rotation *r,
     struct bytes image,
-    struct instant now,
+    struct daily_times times,
     const struct daily_room *room,
     char ret_error[BACKUP_ERROR_MAX]);
 

@@ -41,7 +41,7 @@ int rotation_save(
     if (!dir_path(r->dir, temporary, from) || !dir_path(r->dir, ret_name, to)) {
         return ENAMETOOLONG;
     }
-    return file_replace(to, image, (struct file_options){ .mode = 0640, .temporary = from });
+    return file_replace(to, image, (struct file_options){ .mode = 0600, .temporary = from });
 }
 
 static int newest_first(const struct dirent **a, const struct dirent **b)

@@ -19,7 +19,8 @@ struct rotation {
     uint32_t node;
 };
 
-/* Writes @image durably under the name for @now. Returns 0 or an errno. */
+/* Writes @image durably under the name for @now, for its owner alone: a reader could test guesses
+ * of the passphrase. Returns 0 or an errno. */
 [[nodiscard]] int rotation_save(
     const struct rotation *r,
     struct bytes image,

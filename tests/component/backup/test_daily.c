@@ -67,7 +67,7 @@ static uint64_t save(const char *dir, size_t n, uint64_t n_free, const char *exp
     char error[BACKUP_ERROR_MAX];
     uint64_t sum = 0;
 
-    (void)daily_save(&r, image_of(n), at, &room, error);
+    (void)daily_save(&r, image_of(n), (struct daily_times){ .now = at }, &room, error);
     assert_string_equal(error, expected_error);
     assert_int_equal(rotation_visit(&r, add_bytes, &sum), 0);
     return sum;
@@ -107,10 +107,36 @@ TEST(a_damaged_backup_displaces_no_sound_one)
     assert_int_equal(rotation_visit(&r, cut_if_long, nullptr), 0);
     assert_int_equal(save(dir, 100, 90000, ""), 100 * DAILY_KEEP);
     assert_int_equal(
-        daily_save(&r, bytes_of_text("torn"), (struct instant){}, &no_share, error), 1);
+        daily_save(&r, bytes_of_text("torn"), (struct daily_times){}, &no_share, error), 1);
     assert_non_null(strstr(error, "cannot write"));
     assert_int_equal(rotation_visit(&r, add_bytes, &sum), 0);
     assert_int_equal(sum, 100 * DAILY_KEEP);
+    dir_remove(dir);
+}
+
+TEST(a_backup_that_replaces_another_displaces_no_older_one)
+{
+    char dir[DIR_PATH_MAX], error[BACKUP_ERROR_MAX];
+    const struct rotation r = { dir, "office", 1 };
+    const struct daily_room room = { UINT32_MAX, UINT32_MAX, 0 };
+    struct instant last = {};
+    uint64_t sum = 0;
+
+    dir_make(dir);
+    for (unsigned i = 1; i < DAILY_KEEP; i++) {
+        (void)save(dir, 100, 90000, "");
+    }
+    for (unsigned i = 0; i < 4; i++) { /* the last two in the same second */
+        const struct instant at = daily_after_newest(&r, (struct instant){});
+        const struct instant named = i == 3 ? last : at;
+
+        (void)daily_save(&r, image_of(1000 + i), (struct daily_times){ named, last }, &room, error);
+        last = named;
+    }
+    (void)daily_save(
+        &r, bytes_of_text("torn"), (struct daily_times){ .replaced = last }, &room, error);
+    assert_int_equal(rotation_visit(&r, add_bytes, &sum), 0);
+    assert_int_equal(sum, 100 * (DAILY_KEEP - 1) + 1003);
     dir_remove(dir);
 }
 
@@ -130,7 +156,7 @@ static void run(
         if (daily_is_due(record, c)) {
             const struct instant at = daily_after_newest(r, (struct instant){ (int64_t)c.now_ms });
 
-            (void)daily_save(r, image_of(++*n), at, &room, error);
+            (void)daily_save(r, image_of(++*n), (struct daily_times){ .now = at }, &room, error);
             backup_record_end(record, error, c.now_ms);
             c.saved_up_ms = c.up_ms;
         }

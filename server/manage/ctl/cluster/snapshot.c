@@ -91,7 +91,7 @@ static int write_file(const char *path, bool is_forced, const char *at, size_t n
         return ctl_fail(CTL_REFUSED, "%s exists already; --force replaces it", path);
     }
 
-    int error = file_replace(path, bytes_of(at, n), (struct file_options){ .mode = 0640 });
+    int error = file_replace(path, bytes_of(at, n), (struct file_options){ .mode = 0600 });
 
     return error == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, "%s: %s", path, strerror(error));
 }
