@@ -4,13 +4,13 @@ groups:
   - name: leasehold
     rules:
       - alert: LeaseholdCritical
-        expr: max without (instance, text) (leasehold_alert{severity="critical", id!~"data-in-memory|secrets-missing|receivers-differ|no-majority|old-data|log-lost|partner-missing|no-main-server|no-failover|no-settings"}) == 1
+        expr: max without (instance, text) (leasehold_alert{severity="critical", id!~"data-in-memory|passphrase-lost|secrets-missing|receivers-differ|no-majority|old-data|log-lost|partner-missing|no-main-server|no-failover|no-settings"}) == 1
         for: 30s
         annotations: &told
           summary: "{{ with printf `leasehold_alert{id=%q, network=%q, node=%q}` $labels.id $labels.network $labels.node | query | sortByLabel `instance` }}{{ . | first | label `text` }}{{ end }}"
           description: "{{ range printf `leasehold_alert{id=%q, network=%q, node=%q}` $labels.id $labels.network $labels.node | query | sortByLabel `instance` }}{{ .Labels.instance }} says: {{ .Labels.text }}. {{ end }}"
       - alert: LeaseholdWarning
-        expr: max without (instance, text) (leasehold_alert{severity="warning", id!~"data-in-memory|secrets-missing|receivers-differ|no-majority|old-data|log-lost|partner-missing|no-main-server|no-failover|no-settings"} or leasehold_alert{id="no-majority"}) == 1
+        expr: max without (instance, text) (leasehold_alert{severity="warning", id!~"data-in-memory|passphrase-lost|secrets-missing|receivers-differ|no-majority|old-data|log-lost|partner-missing|no-main-server|no-failover|no-settings"} or leasehold_alert{id="no-majority"}) == 1
         for: 2m
         labels: {severity: warning} # also where a single node has no quorum: the others serve
         annotations: *told
@@ -61,6 +61,11 @@ groups:
         expr: max without (instance, text) (leasehold_alert{severity="warning", id="data-in-memory"}) == 1
         for: 60m
         labels: {id: data-in-memory}
+        annotations: *told
+      - alert: LeaseholdWarning
+        expr: max without (instance, text) (leasehold_alert{severity="warning", id="passphrase-lost"}) == 1
+        for: 60m
+        labels: {id: passphrase-lost}
         annotations: *told
       - alert: LeaseholdWarning
         expr: max without (instance, text) (leasehold_alert{severity="warning", id="secrets-missing"}) == 1

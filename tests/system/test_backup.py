@@ -8,6 +8,7 @@ import subprocess
 import time
 
 import pytest
+from accounts import PASSWORD, add
 from browser import Browser
 from conftest import LEASEHOLD, ROOT, network, no_crash, offline_ca_lab
 from first_start import PASSPHRASE
@@ -83,7 +84,7 @@ def test_rotation_deletes_only_the_oldest_snapshots_of_its_node(lab, tmp_path):
     result = json.loads(rotate(lab.nodes[1], tmp_path, "--keep", "3", "--json"))
     new = pathlib.Path(result["file"])
     assert result["deleted"] == 2 and set(os.listdir(tmp_path)) == {new.name, *old[2:], *others}
-    assert new.stat().st_mode & 0o777 == 0o640
+    assert new.stat().st_mode & 0o777 == 0o600
     subprocess.run([LEASEHOLD, "snapshot", "inspect", new], check=True)
 
     (tmp_path / "lab-node1-29990101T030000Z.snapshot").write_text("the clock was wrong")
@@ -170,6 +171,39 @@ def test_a_node_makes_a_daily_backup_by_itself_also_after_one_was_cut_off(lab, b
     subprocess.run([LEASEHOLD, "snapshot", "inspect", saved], check=True)
 
 
+def test_an_admin_who_signs_in_is_offered_his_password_as_the_passphrase():
+    with offline_ca_lab(nodes=1) as lab, Browser(lab.nodes[1].namespace, lab.folder) as browser:
+        node = lab.nodes[1]
+        offer(node)
+        lab.start(network())
+        add(node, "desk", "read")  # so the next one is not the first account
+        add(node, "boss", "admin")
+        browser.open(node)
+        browser.sign_in("boss", PASSWORD)
+        browser.sees("Your password can be that")
+        browser.looks_right("backup-offer")
+        assert not node.status()["backups_sealed"]
+        browser.click("Use my password")
+        browser.sees("The passphrase is set")
+        assert node.status()["backups_account"] == "boss"
+        browser.go("backups")
+        browser.sees("you need the password of boss")
+        browser.looks_right("backup-account")
+
+        browser.enter(node, "admin", "accounts")
+        browser.press("Remove: boss")
+        browser.click("Remove the account")
+        browser.sees("The account boss is removed. Later backups lack accounts")
+        browser.looks_right("backup-note")
+        browser.go("home")
+        browser.sees("New backups lack accounts, tokens and receivers")
+        browser.looks_right("backup-lost")
+        browser.go("backups")
+        browser.click("Do without")
+        browser.click("Do without it")
+        assert node.wait_until(lambda status: status["backups_declined"] and not status["alerts"])
+
+
 def test_the_home_page_asks_for_a_passphrase_until_there_is_one(lab, browser, tmp_path):
     rotate(lab.nodes[2], tmp_path)
     browser.enter(lab.nodes[1], "admin")
@@ -187,6 +221,7 @@ def test_the_home_page_asks_for_a_passphrase_until_there_is_one(lab, browser, tm
     browser.click("Remove the passphrase")
     browser.click("Remove")
     browser.sees("Backups lack accounts")
+    browser.misses("Do without")
 
 
 def test_a_daily_backup_that_fails_raises_the_alert(lab):
@@ -218,6 +253,7 @@ def test_init_offers_the_timer_and_its_service_makes_a_backup():
         second.sh("test -e /run/backup-timer")
         first.sh(page.block(TIMER))
         listed = first.sh("cd /var/backups/leasehold; stat -c '%U %a %n' *")
-        assert re.fullmatch(r"leasehold 640 office-node1-\w+\.snapshot\n", listed)
+        assert re.fullmatch(r"leasehold 600 office-node1-\w+\.snapshot\n", listed)
+        assert first.sh("stat -c %a /var/backups/leasehold") == "700\n"
         first.sh("leasehold snapshot rotate /var/backups/missing", status=1)  # as root: the node can still read the record
         assert wait_for(lambda: "backup of node 1 failed" in first.sh("leasehold status --json"))

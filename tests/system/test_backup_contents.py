@@ -77,6 +77,7 @@ def test_a_daily_backup_brings_every_secret_back_with_its_passphrase_and_none_wi
         assert "10 characters" in snapshot("passphrase", "set", "--socket", node.socket, typed="short\n", status=1)
         snapshot("passphrase", "set", "--socket", node.socket, typed=f"\u00a0{PASSPHRASE}  \n")  # as it was pasted
         assert ADVICE not in node.ctl("status")
+        assert wait_for(lambda: node.log_text().count("event=backup-saved") == 2)  # for the new passphrase
         node.stop()
         node.start()
         backup = shutil.copy(daily_backup(data), tmp_path)
@@ -84,20 +85,22 @@ def test_a_daily_backup_brings_every_secret_back_with_its_passphrase_and_none_wi
             assert "encrypted with your passphrase: accounts" in said and "missing" not in said, said
         node.stop()
         shutil.rmtree(data)
-        assert "missing, because you gave no passphrase: accounts" in snapshot("restore", backup, *config)
+        assert "--yes to restore it without" in snapshot("restore", backup, *config, status=1) and not os.path.exists(data)
+        assert "missing, because you gave no passphrase: accounts" in snapshot("restore", backup, *config, "--yes")
         node.start()
 
         def restore(*words):
             node.stop()
             shutil.rmtree(data)
-            assert "does not open" in snapshot("restore", backup, *config, "--passphrase-file", "-", typed=PASSWORD, status=1)
+            assert "does not open" in snapshot("restore", backup, *config, "--yes", "--passphrase-file", "-", typed=PASSWORD,
+                                               status=1)
             assert not os.path.exists(data)
             result = json.loads(snapshot("restore", backup, *config, "--json", *words))
             node.start()
             assert wait_for(node.is_ready)
             return result
 
-        result = restore()
+        result = restore("--yes")
         assert (result["sealed"], result["secrets"], result["missing"]) == (True, [], ALL_KINDS)
         assert ask(node, "GET", "/v1/status", token)[0] == 401
         assert node.sql("select cast(kind as text) from secret") == [("missing",)]
@@ -139,9 +142,14 @@ def test_a_restore_that_is_cut_off_can_be_repeated():
                 f"leasehold snapshot save backup; {STOP}; {WIPE}")
         restore = "leasehold snapshot restore backup --force"
         assert "does not open" in refused(node, f"echo {PASSWORD} | {restore} --passphrase-file -")
+        with Terminal(node.words(restore)) as terminal:
+            terminal.answer("Passphrase of the backup")
+            terminal.shows(r"Restore it without .*\[y/N\] ")
+            os.write(terminal.outer, b"\n")
+            assert terminal.ends() == 1
         assert not os.path.exists(node.path(DATA))
         for n_blocks in (0, 8, 80):  # the kernel ends it when a file grows beyond that
-            assert node.try_(f"ulimit -c 0; ulimit -f {n_blocks}; {restore}") != 0
+            assert node.try_(f"ulimit -c 0; ulimit -f {n_blocks}; {restore} --yes") != 0
             assert not os.path.exists(node.path(f"{HOME}/node.yaml"))
         # What later cuts leave:
         node.sh(f"cd {DATA}; test -e recovery.db; install -d -o leasehold raft; touch identity.new first-account.new")

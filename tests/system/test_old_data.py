@@ -107,7 +107,7 @@ def test_a_node_beside_the_restored_cluster_waits_for_one_button():
 
         old.kill(at_once=True)
         wipe(other)
-        other.begin("snapshot", "restore", backup, "--force")
+        other.begin("snapshot", "restore", backup, "--force", "--yes")
         other.finish()
         old.start()
         old.wait_until(lambda status: status["outage"]["old_data"] == "foreign")

@@ -41,7 +41,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              *(("startSignIn", status) for status in ("200", "403", "502")),  # a node with a provider: test_provider_answers
              *(("finishSignIn", status) for status in ("200", "401", "403", "502")), ("checkSignIn", "200"),
              *((name, "409") for name in ("putReceiver", "removeReceiver", "putProvider", "removeProvider")),  # a low level
-             ("putReceiver", "412"), ("putProvider", "412"),  # two changes at once: component.secrets
+             ("putReceiver", "412"), ("putProvider", "412"), ("removeAccount", "412"),  # two changes at once: component.secrets
              ("addDnsKeys", "409"), ("removeDnsKey", "409"),  # a low level
              ("setBackupPassphrase", "409"), ("removeBackupPassphrase", "409"),  # likewise
              ("dismissMissingSecrets", "200"),  # test_restore

@@ -225,7 +225,7 @@ def test_one_command_waits_for_the_old_server_and_its_backup_is_restored(office)
     assert "still answers, at 192.168.1.2" in visitor.refusal("restore", **order)
     first.sh("systemctl stop leasehold")
     assert "truncated" in visitor.refusal("restore", **visitor.account(files=uploads({"backup": backup[:-9]}), force=True))
-    assert "10 characters" in visitor.refusal("restore", **{**order, "password": "short"}, force=True)
+    assert "10 characters" in visitor.refusal("restore", **{**order, "password": "short"}, force=True, without_secrets=True)
     second.sh(f"cd {HOME}; touch restoring.yaml ../recovery.db; mkdir ../raft")  # what a power cut leaves of a restore
     visitor.step("restore", **order)
     visitor.sign_in()

@@ -61,6 +61,7 @@ add_library(admin STATIC
   acts/shown.c
   cluster/account_keeper.c
   cluster/accounts.c
+  cluster/backup_heirs.c
   cluster/backup_passphrase.c
   cluster/daily_backups.c
   cluster/join_tokens.c

@@ -525,7 +525,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "It asks for the passphrase, or reads one line from standard input. All nodes then "
                 "seal their backups by themselves, and only a restore needs it. Keep it outside "
                 "the cluster: nobody can read it back. Earlier backups do not change.\n\n"
-                "Until then, the password of the cluster's first admin is the passphrase.",
+                "Until then, the password of an admin is the passphrase.",
         .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_snapshot_passphrase,
     },
@@ -533,7 +533,7 @@ const struct ctl_command ctl_commands[] = {
         .name = "snapshot passphrase remove",
         .request = REQUEST(remove_backup_passphrase),
         .done = "removed",
-        .more = "Earlier backups keep theirs, under their passphrase.",
+        .more = "Earlier backups keep theirs, under their passphrase. The cluster no longer asks for one.",
         .options = OPTIONS(API, OPT(JSON)),
     },
     {
@@ -572,9 +572,9 @@ const struct ctl_command ctl_commands[] = {
                 "main address or at --address, and starts. It refuses while another DHCP server "
                 "answers, unless you add --force. Then add the others with node invite.\n\n"
                 "Accounts, tokens and other secrets come back with the passphrase of the backup, "
-                "which is the first admin's password unless you have set another. A "
-                "terminal asks for it; otherwise add --passphrase-file. After a wrong passphrase "
-                "or an interruption, run the command again.\n\n"
+                "which is an admin's password unless you have set another. A terminal asks for "
+                "it; otherwise add --passphrase-file, or --yes to go on without them. After a "
+                "wrong passphrase or an interruption, run the command again.\n\n"
                 "With an offline CA, restore the same FILE on every member of the new cluster, and "
                 "start them. --config names the member's node.yaml, and this the directory, which "
                 "must be missing or empty. If you run the command as root, the new files get the "
@@ -584,7 +584,7 @@ const struct ctl_command ctl_commands[] = {
                 "probably not given out since the backup.\n\n"
                 "The new cluster keeps the server DUID, so IPv6 clients go on renewing. For a "
                 "copy that runs beside the original, add --new-identity on every member.",
-        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(IN_MEMORY), OPT(NEW_IDENTITY), OPT(PASSPHRASE_FILE), OPT(JSON)),
+        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(IN_MEMORY), OPT(NEW_IDENTITY), OPT(PASSPHRASE_FILE), OPT(YES), OPT(JSON)),
         .run = ctl_snapshot_restore,
     },
     {

@@ -26,6 +26,7 @@ const KEPT_MS = 60000; // the browser needs the file's URL until it has begun to
  * @property {string | null} backup_error of this node
  * @property {boolean} backups_sealed
  * @property {string | null} backups_account
+ * @property {boolean} backups_declined
  * @property {object[]} missing_secrets
  * @property {boolean} majority
  * @property {{backups: string | null}} verdict
@@ -102,7 +103,7 @@ function row(m, error) {
  */
 export function backupFacts(status) {
   return [status.backup_error, status.backups_sealed, status.backups_account,
-    status.missing_secrets, status.verdict.backups,
+    status.backups_declined, status.missing_secrets, status.verdict.backups,
     status.members.map((m) => [m.backup_saved_ms, m.backup_failed])];
 }
 

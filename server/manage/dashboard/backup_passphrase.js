@@ -3,7 +3,10 @@
 
 import { ask, may } from "./ask.js";
 import { button, h } from "./dom.js";
+import { state } from "./state.js";
 import { field, propose } from "./tell.js";
+import { naming } from "./verbatim.js";
+import { sentence } from "./words.js";
 
 const PATH = "/v1/snapshot/passphrase";
 
@@ -12,10 +15,18 @@ const PATH = "/v1/snapshot/passphrase";
  * @typedef {object} Status
  * @property {boolean} backups_sealed
  * @property {string | null} backups_account whose password is the passphrase
+ * @property {string | null} backups_former_account with which the passphrase was lost
+ * @property {boolean} backups_declined
  * @property {{ kind: string, name: string | null }[]} missing_secrets
  * @property {boolean} majority
  * @property {{ backup_saved_ms: number }[]} members
  */
+
+/** @param {string} passphrase */
+async function put(passphrase) {
+  await ask(PATH, { method: "PUT", body: { passphrase } });
+  return { told: "The passphrase is set. Earlier backups lack it, so download a new one." };
+}
 
 /** It is typed twice, because a mistake would show only when all nodes are lost. */
 function set() {
@@ -33,41 +44,74 @@ function set() {
       if (first.value !== again.value) {
         throw new Error("the two passphrases differ");
       }
-      await ask(PATH, { method: "PUT", body: { passphrase: first.value } });
-      return { told: "The passphrase is set. Earlier backups lack it, so download a new one." };
+      return put(first.value);
     },
   });
 }
 
-function remove() {
+/** @type {(status: Status) => boolean} */
+const hasNeverHadOne = (status) => !status.backups_sealed && !status.backups_declined
+  && !status.backups_former_account;
+
+/**
+ * Offers an admin who has just signed in to make his password the passphrase.
+ * @param {string} password
+ */
+export function offerPassword(password) {
+  const { status } = state;
+  if (may("admin") && status?.majority && hasNeverHadOne(status)) {
+    propose({
+      title: "Keep accounts and receivers in backups?",
+      says: ["Backups lack accounts, tokens and receivers, because they have no passphrase. Your "
+        + "password can be that, and a restore then asks for it.",
+      "On the page Backups, you can set another passphrase, or do without one."],
+      verb: "Use my password",
+      act: () => put(password),
+    });
+  }
+}
+
+/**
+ * Shows what a change of an account means for the backups, until it is closed.
+ * @param {{ note?: string }} answer of the node
+ * @param {string | Node} told
+ */
+export const withBackupNote = ({ note }, told) => (note
+  ? { told: h("span", {}, told, " ", sentence(note)), stays: true }
+  : { told });
+
+/** @param {boolean} hasOne */
+function remove(hasOne) {
   propose({
-    title: "Remove the passphrase?",
+    title: hasOne ? "Remove the passphrase?" : "Do without a passphrase?",
     says: ["Later backups have no accounts, tokens or other secrets. Earlier ones keep theirs."],
-    verb: "Remove",
+    verb: hasOne ? "Remove" : "Do without it",
     isGrave: true,
     act: async () => {
       await ask(PATH, { method: "DELETE" });
-      return { told: "The passphrase is removed." };
+      return { told: "Backups have no passphrase now." };
     },
   });
 }
 
 /** @param {Status} status */
-export function passphraseRow({ backups_sealed: isSealed, backups_account: account, majority }) {
-  const mayChange = may("admin") && majority;
-  if (account) {
+export function passphraseRow(status) {
+  const mayChange = may("admin") && status.majority;
+  if (status.backups_account) {
     return h("p", { class: "row" },
-      h("span", {}, `To restore accounts and receivers, you need the password that ${account} had `
-        + "on the day of the backup."),
+      h("span", {}, "To restore accounts and receivers from a new backup, you need the password ",
+        naming`of ${status.backups_account}.`, " An older one needs the password of its day."),
       mayChange && button("Set a passphrase", set));
   }
-  if (isSealed) {
+  if (status.backups_sealed) {
     return h("p", { class: "row" },
       h("span", {}, "Backups keep accounts and other secrets under a passphrase."),
-      mayChange && [button("Change the passphrase", set), button("Remove the passphrase", remove)]);
+      mayChange && [button("Change the passphrase", set),
+        button("Remove the passphrase", () => remove(true))]);
   }
   return h("p", { class: "row" }, h("span", {}, "Backups lack accounts, tokens and receivers."),
-    mayChange && button("Set a passphrase", set));
+    mayChange && [button("Set a passphrase", set),
+      !status.backups_declined && button("Do without", () => remove(false))]);
 }
 
 function dismiss() {
@@ -93,5 +137,5 @@ export const missingRow = ({ missing_secrets: missing, majority }) => missing.le
  * Whether the home page advises one: from the first backup on, and to those who can set it.
  * @param {Status} status
  */
-export const lacksPassphrase = (status) => !status.backups_sealed && status.majority
+export const lacksPassphrase = (status) => hasNeverHadOne(status) && status.majority
   && may("admin") && status.members.some((m) => m.backup_saved_ms > 0);

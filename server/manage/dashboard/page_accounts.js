@@ -2,6 +2,7 @@
 
 import { accessHead } from "./access_tabs.js";
 import { access, ask, may } from "./ask.js";
+import { withBackupNote } from "./backup_passphrase.js";
 import { button, h } from "./dom.js";
 import { changeOwnPassword, fixedName, proposeWithPassword } from "./password_dialog.js";
 import { nameField, newPasswordField } from "./password_fields.js";
@@ -63,9 +64,9 @@ function changeRole({ name, role, networks }) {
     fields: roleFields(role, networks),
     act: async (/** @type {{ role: string, networks: string }} */ values) => {
       const body = roleOf(values);
-      await ask(`/v1/accounts/${name}`, { method: "PUT", body });
+      const answer = await ask(`/v1/accounts/${name}`, { method: "PUT", body });
       const where = body.networks ? ` in ${body.networks}` : "";
-      return { told: naming`The account ${name} has the role ${body.role}${where}.` };
+      return withBackupNote(answer, naming`The account ${name} has the role ${body.role}${where}.`);
     },
   });
 }
@@ -79,8 +80,9 @@ function resetPassword({ name }) {
     says: ["The old password stops working, and the person is signed out."],
     fields: [fixedName(name), row],
     act: async () => {
-      await ask(`/v1/accounts/${name}`, { method: "PUT", body: { password: input.value } });
-      return { told: naming`The account ${name} has a new password.` };
+      const body = { password: input.value };
+      const answer = await ask(`/v1/accounts/${name}`, { method: "PUT", body });
+      return withBackupNote(answer, naming`The account ${name} has a new password.`);
     },
   });
 }
@@ -93,8 +95,8 @@ function remove({ name }) {
     isGrave: true,
     says: ["The person is signed out everywhere. Tokens and accounts that they added stay."],
     act: async () => {
-      await ask(`/v1/accounts/${name}`, { method: "DELETE" });
-      return { told: naming`The account ${name} is removed.` };
+      const answer = await ask(`/v1/accounts/${name}`, { method: "DELETE" });
+      return withBackupNote(answer, naming`The account ${name} is removed.`);
     },
   });
 }

@@ -1,6 +1,7 @@
 // Dialogs that take a password, and the one in which people change their own.
 
 import { access, ask, Refused } from "./ask.js";
+import { withBackupNote } from "./backup_passphrase.js";
 import { at } from "./dom.js";
 import { currentPasswordField, nameField, newPasswordField } from "./password_fields.js";
 import { propose } from "./tell.js";
@@ -39,13 +40,12 @@ export function fixedName(name) {
  * @param {string} password
  */
 async function requestChange(name, current, password) {
-  try {
-    await ask("/v1/password", { method: "PUT", body: { current, password } });
-  } catch (error) {
-    throw error instanceof Refused ? new Error(error.message) : error; // keeps the dialog open
-  }
+  const answer = await ask("/v1/password", { method: "PUT", body: { current, password } })
+    .catch((error) => {
+      throw error instanceof Refused ? new Error(error.message) : error; // keeps the dialog open
+    });
   await ask("/v1/session", { method: "POST", body: { name, password } });
-  return { told: "Your password is changed." };
+  return withBackupNote(answer, "Your password is changed.");
 }
 
 export function changeOwnPassword() {

@@ -6,7 +6,7 @@ import { nameField, newPasswordField } from "./password_fields.js";
 import {
   folded, form, openDashboard, pause, readUpload, screen, step, VERBATIM, warning, warningsOf, way,
 } from "./setup_parts.js";
-import { showRestored } from "./setup_restored.js";
+import { ownerOfPassword, secretsConsent, showRestored } from "./setup_restored.js";
 import { backupChoice, showTrouble } from "./setup_trouble.js";
 import { changed } from "./state.js";
 import { field } from "./tell.js";
@@ -113,7 +113,6 @@ function memoryConsent() {
 function firstNode() {
   const name = nameField("admin");
   const password = newPasswordField();
-  const account = h("div", { class: "stack" }, name.row, password.row);
   const consent = memoryConsent();
   const caution = h("div", { class: "stack" });
   const address = h("select", {}, host.links.map((link) => h("option",
@@ -136,7 +135,8 @@ function firstNode() {
     if (moves || !(await awaitNode((door) => door.accounts))) {
       return { result, elsewhere: signInAt(address.value) };
     }
-    if (body.password) { // if this fails, the next page asks for it
+    body.name = ownerOfPassword(result, body.name);
+    if (body.name) { // if this fails, the next page asks for it
       await ask("/v1/session", { method: "POST", body }).catch(/** @returns {null} */ () => null);
     }
     return { result };
@@ -144,11 +144,8 @@ function firstNode() {
   return {
     begin,
     password: password.input,
-    account: [account, caution, consent.rows],
-    /** @param {boolean} isAsked */
-    askForAccount: (isAsked) => draw(account, isAsked && [
-      !password.input.required && h("p", {}, "Only if the backup has no accounts:"),
-      name.row, password.row]),
+    name: name.row,
+    account: [password.row, caution, consent.rows],
     address: field("Address of this node", { name: "address" }, address),
   };
 }
@@ -164,7 +161,7 @@ function showNew() {
   screen("Create your account", "You sign in with it here, and on any node that you add. Keep the "
     + "password safe: you also need it to restore a backup.",
     form({ verb: "Create the account", doing: "The node is starting...", work, beside: back() },
-      node.account,
+      node.name, node.account,
       folded("Name and address",
         field("Name of the DHCP service", { name: "cluster" }, cluster), node.address)));
   node.password.focus();
@@ -175,33 +172,28 @@ function showRestore() {
   const file = h("input", { type: "file", required: true });
   const force = h("input", { type: "checkbox" });
   const backup = backupChoice(host.trouble, field("Backup file", { name: "backup" }, file));
-  const passphrase = h("input", { type: "password", autocomplete: "off" });
-  passphrase.oninput = () => {
-    node.password.required = passphrase.value === "";
-    node.askForAccount(node.password.required);
-  };
+  const consent = secretsConsent();
+  node.password.autocomplete = "current-password";
   const work = async () => {
     const daily = backup.daily();
     const files = daily ? [] : [await readUpload(file.files[0])];
-    const order = { files, daily, force: force.checked, passphrase: passphrase.value };
-    const { result, elsewhere } = await node.begin("restore", order).catch((error) => {
-      node.askForAccount(true); // the backup may have none
-      throw error;
-    });
+    const order = { files, daily, force: force.checked, ...consent.order() };
+    const { result, elsewhere } = await node.begin("restore", order).catch(consent.askAfter);
     showRestored(result, elsewhere ?? button("Open the dashboard", openDashboard, "main"));
   };
   const doing = "Looking for other DHCP servers, then restoring...";
   screen("Restore a backup",
-    "Settings and leases come back. With the backup's passphrase, so do accounts, tokens and "
-      + "notifications. It is your password from the set-up, unless you have set another. Without "
-      + "it, choose a new password here.",
+    "Enter your password of the backup's day, or its passphrase if you had set one. If you have "
+      + "neither, enter a new password: settings and leases come back without it.",
     form({ verb: "Restore and serve", doing, work, beside: back() },
-      backup.rows,
-      field("Passphrase, if it has one", { name: "passphrase" }, passphrase), node.account,
+      h("div", { class: "stack", onchange: consent.withdraw }, backup.rows), node.account,
       warning("This node serves at once.", "All nodes of the old cluster must stay off. It looks "
         + "for other servers first, but not for DHCPv6, and not behind relays."),
-      folded("More options", node.address,
-        field("Restore although another DHCP server answers", { name: "force" }, force))));
+      folded("More options",
+        h("p", {}, "If no account comes back, you get one with this name:"), node.name,
+        node.address,
+        field("Restore although another DHCP server answers", { name: "force" }, force)),
+      consent.row));
 }
 
 function showJoin() {

@@ -1,7 +1,9 @@
-// The set-up page's last screen of a restore: what has come back, and what is missing.
+// The secrets of a restore on the set-up page: the question whether to do without them, and the
+// last screen with what has come back.
 
-import { h } from "./dom.js";
+import { draw, h } from "./dom.js";
 import { screen, warning } from "./setup_parts.js";
+import { field } from "./tell.js";
 import { verbatim } from "./verbatim.js";
 import { plural } from "./words.js";
 
@@ -9,7 +11,7 @@ import { plural } from "./words.js";
  * The result of the step.
  * @typedef {object} Restored
  * @property {boolean} sealed
- * @property {{ kind: string, name: string, role?: string }[]} secrets
+ * @property {{ kind: string, name: string, role?: string, account?: string }[]} secrets
  * @property {string[]} missing kinds
  * @property {number} damaged_rows
  */
@@ -22,6 +24,39 @@ const KINDS = {
   "tsig-key": "TSIG keys",
   "sign-in": "Single sign-on",
 };
+
+/** The question appears only when the password has not opened the backup. */
+export function secretsConsent() {
+  const box = h("input", { type: "checkbox" });
+  const question = field("Restore without accounts, tokens and receivers, and make this my new "
+    + "password", { name: "without_secrets" }, box);
+  const row = h("div", { class: "stack" });
+  return {
+    row,
+    order: () => ({ without_secrets: box.checked }),
+    /** @type {(error: any) => never} */
+    askAfter(error) {
+      if (error.problem?.asks === box.name) {
+        row.replaceChildren(question);
+      }
+      throw error;
+    },
+    withdraw() {
+      box.checked = false;
+      draw(row);
+    },
+  };
+}
+
+/**
+ * Returns the account that has the password of a step; none if that was a passphrase.
+ * @param {Partial<Restored>} result of the step
+ * @param {string} first the name for a first account
+ */
+export function ownerOfPassword({ secrets = [] }, first) {
+  const hasAccounts = secrets.some(({ kind }) => kind === "account");
+  return hasAccounts ? secrets.find(({ account }) => account)?.account : first;
+}
 
 /** @type {(restored: Restored, kind: string) => unknown} */
 function namesOf({ secrets, missing }, kind) {
@@ -36,7 +71,8 @@ function advice({ sealed, missing }) {
     return warning("These are as on the day of the backup.",
       "Remove those that you have removed since. Passwords are those of that day.");
   }
-  return warning(sealed ? "You gave no passphrase." : "This backup was made without a passphrase.",
+  return warning(sealed ? "Your password did not open the backup."
+    : "This backup was made without a passphrase.",
     "Add again what you had. Later backups keep it, and your new password opens them.");
 }
 

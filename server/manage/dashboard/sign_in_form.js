@@ -1,5 +1,6 @@
 // The form that signs in with a name and a password. A token can take the place of the password.
 
+import { offerPassword } from "./backup_passphrase.js";
 import { busyWith } from "./busy.js";
 import { h } from "./dom.js";
 import { currentPasswordField, nameField } from "./password_fields.js";
@@ -20,8 +21,12 @@ export function signInForm(signIn) {
   const name = nameField("", "username");
   const password = currentPasswordField();
   const send = async () => {
-    if (await signIn(credentials(name.input.value.trim(), password.input.value))) {
+    const body = credentials(name.input.value.trim(), password.input.value);
+    if (await signIn(body)) {
       await changed();
+      if (body.password) {
+        offerPassword(body.password);
+      }
     } else {
       password.input.select();
     }

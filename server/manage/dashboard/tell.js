@@ -33,7 +33,7 @@ export function tell(words, undo = null, stays = undo) {
   if (!stays) timer = setTimeout(close, SHOWN_MS);
 }
 
-const finish = (result) => (result?.told && tell(result.told, result.undo), changed());
+const finish = (result) => (result?.told && tell(result.told, result.undo, result.stays), changed());
 
 export const whyNot = (error) => [prose(error instanceof TypeError ? "This node does not answer." : sentence(error.message)),
   error.problem?.reservation && [" ", link("Show the reservation", to("machine", error.problem.reservation))]];

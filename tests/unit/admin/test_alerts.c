@@ -333,6 +333,15 @@ TEST(what_a_restore_has_not_brought_back_is_named)
         "warning: the restore has brought back no receivers, tokens (a, b); add them again"));
 }
 
+TEST(a_lost_passphrase_raises_an_alert_and_a_declined_one_does_not)
+{
+    assert_non_null(strstr(
+        alerts_with("'members': [", "'backups_former_account': 'ada', 'members': ["),
+        "warning: new backups lack accounts, tokens and receivers, because their passphrase was "
+        "the password of ada"));
+    assert_string_equal(alerts_with("'members': [", "'backups_declined': true, 'members': ["), "");
+}
+
 TEST(what_a_hook_has_missed_is_told_for_a_day)
 {
     assert_string_equal(

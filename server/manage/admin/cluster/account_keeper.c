@@ -88,13 +88,13 @@ static void propose_first(struct account_keeper *k)
     };
     struct secret_change changes[] = { account,
                                        backup_passphrase_change(&k->first.key, k->first.name) };
-    const bool sets_key = k->first.has_key && store_backup_account(k->sources->store) == nullptr;
     const struct command command = {
         .kind = COMMAND_CHANGE_SECRETS,
         .author = bytes_of_text(AUTHOR),
-        .change_secrets = { .n_items = sets_key ? 2 : 1, .items = changes },
+        .change_secrets = { .n_items = k->first.has_key ? 2 : 1, .items = changes },
     };
 
+    changes[1].is_quiet = true; /* the account has an event */
     propose(k, &command);
 }
 

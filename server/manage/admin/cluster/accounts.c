@@ -1,9 +1,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/manage/admin/cluster/backup_passphrase.h"
+#include "server/manage/admin/cluster/backup_heirs.h"
 #include "server/manage/admin/cluster/sign_in_password.h"
 #include "server/manage/admin/common/limited_roles.h"
+#include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/common/secret_call.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
@@ -66,15 +67,20 @@ struct change_input {
     char hash[PASSWORD_HASH_MAX];            /* empty: it stays */
     bool has_key; /* the password may become the passphrase of the backups */
     struct backup_key key;
+    char changed_by[TOKEN_NAME_MAX + 1]; /* the caller's account, or empty */
 };
 
-static void explain(struct call *call, const struct admin_sources *)
+static void explain(struct call *call, const struct admin_sources *sources)
 {
     const struct change_input *input = call->input;
     const size_t size = sizeof call->detail;
 
     if (call->result.outcome == OUTCOME_CONFLICT) {
         (void)snprintf(call->detail, size, "there is already an account %s", input->name);
+    } else if (
+        call->result.outcome == OUTCOME_UNKNOWN &&
+        store_secret(sources->store, ACCOUNT_KIND, input->name) != nullptr) {
+        call->result.outcome = OUTCOME_STALE; /* a key has gone meanwhile (backup_heirs.h) */
     } else if (call->result.outcome == OUTCOME_UNKNOWN) {
         (void)snprintf(call->detail, size, "there is no account %s", input->name);
     } else if (call->result.outcome == OUTCOME_LIMITED) {
@@ -91,26 +97,6 @@ static bool is_full(const struct store *store)
         n++;
     }
     return n >= ACCOUNTS_MAX;
-}
-
-/* Adds what the change of an account means for the key of the backups (backup_passphrase.h). One
- * who is no admin any more must not open later backups, and nobody else knows his password. */
-static void follow_with_key(struct call *call, const struct store *store)
-{
-    const struct change_input *input = call->input;
-    const char *followed = store_backup_account(store);
-    unsigned cursor = 0;
-    const bool is_first = followed == nullptr && store_has(store, FEATURE_SEALED_BACKUPS) &&
-                          store_next_secret(store, ACCOUNT_KIND, &cursor) == nullptr;
-    const bool is_followed = followed != nullptr && strcmp(followed, input->name) == 0;
-
-    if (input->has_key && (is_first || is_followed)) {
-        secret_call_add(call, backup_passphrase_change(&input->key, input->name));
-    } else if (
-        is_followed &&
-        (input->action == REMOVE || (input->role != ROLE_NONE && input->role != ROLE_ADMIN))) {
-        secret_call_add(call, backup_passphrase_change(nullptr, ""));
-    }
 }
 
 static bool prepare(struct call *call, const struct admin_sources *sources)
@@ -138,7 +124,16 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         return false;
     }
     secret_call_add(call, change);
-    follow_with_key(call, sources->store);
+    backup_heirs_follow(
+        call,
+        sources->store,
+        (struct heirs_account){
+            .name = input->name,
+            .hash = change.hidden,
+            .is_admin = role_by_name(account_role_of(change.shown).name) == ROLE_ADMIN,
+            .key = input->has_key ? &input->key : nullptr,
+            .changed_by = input->changed_by,
+        });
     return true;
 }
 
@@ -168,19 +163,33 @@ static const char *check(struct wish wish)
     return wish.password == nullptr ? nullptr : password_check(wish.name, wish.password);
 }
 
-/* Sets *@ret_may to whether the password of @wish may become the passphrase, since a key takes
- * much time and memory. Returns false, with @answer filled in, on failure. */
+struct key_question {
+    bool is_of_new_admin, is_wanted;
+};
+
+static bool read_want_of_key(struct call *call, const struct admin_sources *sources)
+{
+    struct key_question *q = call->input;
+
+    q->is_wanted = backup_heirs_want_key(sources->store, q->is_of_new_admin);
+    return true;
+}
+
+/* Sets *@ret_may to whether the password of @wish may become the passphrase. Returns false, with
+ * @answer filled in, on failure. */
 static bool ask_for_key(
     const struct http_request *request, struct http_answer *answer, struct wish wish, bool *ret_may)
 {
-    struct secret_list keys;
-    struct call *read = secret_call_read(request, BACKUP_KEY_KIND, answer, &keys);
+    static const struct call_task task = { read_want_of_key, nullptr };
+    const struct key_question q = {
+        .is_of_new_admin = wish.action == ADD && role_by_name(wish.role) == ROLE_ADMIN,
+    };
+    struct call *read = handler_read(request, &task, &q, sizeof q, answer);
 
     if (read == nullptr) {
         return false;
     }
-    *ret_may = keys.n == 0 ? wish.action == ADD && role_by_name(wish.role) == ROLE_ADMIN
-                           : bytes_equal(keys.at[0].shown, bytes_of_text(wish.name));
+    *ret_may = ((const struct key_question *)read->input)->is_wanted;
     (void)call_free(read);
     return true;
 }
@@ -192,6 +201,7 @@ static void carry_out(
     const char *why = check(wish);
     const enum role role = wish.role == nullptr ? ROLE_NONE : role_by_name(wish.role);
     struct role_networks networks;
+    struct grant own;
     bool needs_key = false;
 
     if (why != nullptr) {
@@ -223,6 +233,9 @@ static void carry_out(
             input->shown, sizeof input->shown, "%s%s%s", role_name(role), space, networks.text);
     }
     (void)snprintf(input->name, sizeof input->name, "%s", wish.name);
+    if (sessions_find(&request->credentials, moment_now(), &own)) {
+        (void)snprintf(input->changed_by, sizeof input->changed_by, "%s", own.account);
+    }
     call->is_own_password = wish.is_own;
     call->input = input;
     call->task = &task;

@@ -7,6 +7,7 @@
 #include "base/instant.h"
 #include "base/log.h"
 #include "server/config/values.h"
+#include "server/manage/admin/cluster/backup_heirs.h"
 #include "server/manage/admin/cluster/sign_in_password.h"
 #include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/http/browser.h"
@@ -238,6 +239,7 @@ static void sign_in_by_password(
     int r = sign_in_check_password(request, answer, name, password, &grant);
 
     if (r == 0) {
+        backup_heirs_note_sign_in(request, &grant, password);
         sign_in_begin(request, answer, &grant, nullptr);
     } else if (r == SIGN_IN_WRONG) {
         refuse_secret(request, answer, "the name or the password is wrong");

@@ -74,8 +74,11 @@ static json_t *read_result(FILE *output, FILE *errors, int outcome, const char *
         json_decref(result);
         result = JSON_OBJ(J_VALUE("detail", json_sprintf("this step failed: %s; try again", why)));
     } else if (outcome != 0) {
+        json_t *refusal = JSON_OBJ(J_VALUE("detail", json_incref(json_array_get(report, n - 1))));
+
+        (void)json_object_set(refusal, SETUP_STEP_ASKS, json_object_get(result, SETUP_STEP_ASKS));
         json_decref(result);
-        result = JSON_OBJ(J_VALUE("detail", json_incref(json_array_get(report, n - 1))));
+        result = refusal;
         (void)json_array_remove(report, n - 1);
     }
     (void)json_object_set_new(result, "report", report);

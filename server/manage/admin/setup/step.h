@@ -17,6 +17,7 @@
 #define SETUP_STEP_AUTHOR   "LEASEHOLD_AUTHOR"
 #define SETUP_STEP_TROUBLE  "LEASEHOLD_TROUBLE"
 #define SETUP_STEP_STARTS   "starts" /* true in a result: the node is to try another start */
+#define SETUP_STEP_ASKS "asks" /* in a refusal: the member of the order that would overrule it */
 
 struct setup_step {
     const char *name, *author;

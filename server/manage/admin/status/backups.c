@@ -34,6 +34,7 @@ void backups_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
     const char *account = store_backup_account(sources->store);
+    const char *former = store_backup_former_account(sources->store);
 
     if (sources->backup_error != nullptr && *sources->backup_error != nullptr) {
         status->backup_error = status_print(arena, "%s", *sources->backup_error);
@@ -41,6 +42,10 @@ void backups_collect(
     status->backups_sealed = account != nullptr;
     if (account != nullptr && account[0] != '\0') {
         status->backups_account = status_text(arena, bytes_of_text(account));
+    }
+    status->backups_declined = former != nullptr && former[0] == '\0';
+    if (former != nullptr && former[0] != '\0') {
+        status->backups_former_account = status_text(arena, bytes_of_text(former));
     }
     collect_missing(sources, arena, status);
 }
@@ -100,6 +105,11 @@ void backups_alerts(struct alerts *a, const struct status *status)
             alerts_set_text(a, "reason", m->self ? status->backup_error : nullptr);
             alerts_raise(a, ALERT_IS_BACKUP_FAILED);
         }
+    }
+    if (status->backups_former_account != nullptr) {
+        alerts_about(a, 0, nullptr, nullptr);
+        alerts_set_text(a, "account", status->backups_former_account);
+        alerts_raise(a, ALERT_IS_PASSPHRASE_LOST);
     }
     check_missing(a, status);
 }

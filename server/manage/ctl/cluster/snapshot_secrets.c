@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/err.h"
+#include "base/own.h"
 #include "base/pasted.h"
 #include "base/printable.h"
 #include "server/config/token_file.h"
@@ -51,6 +52,7 @@ void snapshot_secrets_advise(const json_t *status)
         has_backup = has_backup || member_number(json_array_get(members, i), "backup_saved_ms") > 0;
     }
     if (has_backup && member_is_true(status, "majority") &&
+        !member_is_true(status, "backups_declined") &&
         json_is_false(json_object_get(status, "backups_sealed"))) {
         (void)puts("Backups lack accounts and tokens until you run: " SET_COMMAND);
     }
@@ -94,7 +96,7 @@ int snapshot_secrets_try(struct ctl_snapshot *s, const char *passphrase)
     uint8_t *whole = nullptr;
     size_t n = 0;
 
-    if (passphrase == nullptr || !is_sealed(s)) {
+    if (!is_sealed(s)) {
         return 0;
     }
 
@@ -109,42 +111,76 @@ int snapshot_secrets_try(struct ctl_snapshot *s, const char *passphrase)
     return r;
 }
 
-int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase)
+/* Returns the words for what opens @s, which may be in @out. */
+static const char *opener_text(const struct ctl_snapshot *s, char out[SHOWN_MAX])
+{
+    const struct bytes account = store_backup_opener(bytes_of(s->image, s->n));
+
+    if (!cluster_token_name_is_valid(account)) {
+        return "the passphrase of its day, or the first admin's password if you had set none";
+    }
+    (void)snprintf(
+        out, SHOWN_MAX, "the password that %.*s had when it was made", BYTES_ARG(account));
+    return out;
+}
+
+int snapshot_secrets_refuse(const struct ctl_snapshot *s, int r)
+{
+    char text[SHOWN_MAX];
+
+    if (r != STORE_WRONG_KEY) {
+        return ctl_fail(CTL_REFUSED, "the backup cannot be opened: %s", err_str(r));
+    }
+    return ctl_fail(
+        CTL_REFUSED,
+        "this password does not open the backup, and nothing was changed; next step: enter %s",
+        opener_text(s, text));
+}
+
+static int unseal(struct ctl_snapshot *s, const char *passphrase)
 {
     const int r = snapshot_secrets_try(s, passphrase);
 
-    if (r == STORE_WRONG_KEY) {
-        return ctl_fail(
-            CTL_REFUSED,
-            "this passphrase does not open the backup, and nothing was changed; next step: take "
-            "the one of the backup's day, which was the first admin's password unless you had set "
-            "another, or go on without one");
-    }
-    return r == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, "the backup cannot be opened: %s", err_str(r));
+    return r == 0 ? CTL_DONE : snapshot_secrets_refuse(s, r);
 }
 
-int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, bool may_ask)
+static int ask_and_unseal(struct ctl_snapshot *s, const struct ctl_line *line)
+{
+    char text[SHOWN_MAX];
+    const char *opener = opener_text(s, text);
+    const bool has_yes = line->values[CTL_OPTION_YES] != nullptr;
+
+    if (!ctl_is_interactive(line)) {
+        return has_yes ? CTL_DONE
+                       : ctl_fail(
+                             CTL_REFUSED,
+                             "the backup needs %s, and nothing was changed; next step: add "
+                             "--passphrase-file, or --yes to restore it without " SECRETS_TEXT,
+                             opener);
+    }
+    (void)printf("The backup needs %s.\n", opener);
+    (void)fflush(stdout);
+
+    const char *typed = getpass("Passphrase of the backup (empty if you lack it): ");
+
+    if (typed != nullptr && typed[0] != '\0') {
+        return unseal(s, typed);
+    }
+    return has_yes || ctl_confirm(stdin, "Restore it without " SECRETS_TEXT "?", false)
+               ? CTL_DONE
+               : ctl_fail(CTL_REFUSED, "nothing was changed");
+}
+
+int snapshot_secrets_open(struct ctl_snapshot *s, const struct ctl_line *line, bool is_restored)
 {
     const char *path = line->values[CTL_OPTION_PASSPHRASE_FILE];
 
     if (path != nullptr) {
-        char *passphrase = password_input_read(path);
-        const int exit =
-            passphrase == nullptr ? CTL_REFUSED : snapshot_secrets_unseal(s, passphrase);
+        AUTO_FREE char *passphrase = password_input_read(path);
 
-        free(passphrase);
-        return exit;
+        return passphrase == nullptr ? CTL_REFUSED : unseal(s, passphrase);
     }
-    if (!may_ask || !ctl_is_interactive(line) || !is_sealed(s)) {
-        return CTL_DONE;
-    }
-
-    (void)puts("Unless you have set a passphrase, it is the password from the set-up.");
-    (void)fflush(stdout);
-
-    const char *typed = getpass("Passphrase of the backup (empty: leave its secrets out): ");
-
-    return snapshot_secrets_unseal(s, typed == nullptr || typed[0] == '\0' ? nullptr : typed);
+    return is_restored && is_sealed(s) ? ask_and_unseal(s, line) : CTL_DONE;
 }
 
 /* --- telling --- */
@@ -180,6 +216,8 @@ static void add_item(void *data, const struct backup_item *item)
         const struct account_role role = account_role_of(item->shown);
 
         add_role(o, role.name, bytes_of_text(role.networks));
+    } else if (bytes_equal(item->kind, bytes_of_text(BACKUP_KEY_KIND)) && item->shown.n > 0) {
+        (void)json_object_set_new(o, "account", text_of(item->shown));
     }
     (void)json_array_append_new(data, o);
 }
@@ -239,7 +277,12 @@ void snapshot_secrets_print(const struct ctl_snapshot *s, bool is_restored)
         (void)printf("damaged rows: %u; a restore loses at most that much history\n", s->n_damaged);
     }
     if (!s->is_unsealed) {
+        char text[SHOWN_MAX];
+
         (void)puts(unopened_text(s, is_restored));
+        if (is_sealed(s) && !is_restored) {
+            (void)printf("the backup needs %s\n", opener_text(s, text));
+        }
         return;
     }
 

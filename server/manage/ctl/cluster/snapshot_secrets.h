@@ -7,16 +7,17 @@
 
 /* The sealed part of a backup: opening it, and telling what a restore brings back. */
 
-/* Adds the secrets to the image of @s, if it has some and @passphrase is not nullptr. Returns 0,
- * ERR_* or STORE_WRONG_KEY. */
+/* Adds the secrets to the image of @s, if it has some. Returns 0, ERR_* or
+ * STORE_WRONG_KEY. */
 [[nodiscard]] int snapshot_secrets_try(struct ctl_snapshot *s, const char *passphrase);
 
-/* The same, but prints any error, and returns the exit code. */
-[[nodiscard]] int snapshot_secrets_unseal(struct ctl_snapshot *s, const char *passphrase);
+/* Prints why that has failed with @r, and returns the exit code. */
+[[nodiscard]] int snapshot_secrets_refuse(const struct ctl_snapshot *s, int r);
 
-/* The same with --passphrase-file. Without that, it asks if @may_ask and there is a terminal. */
+/* Opens @s with --passphrase-file. Without that, and if @is_restored, a terminal asks for the
+ * passphrase, and the secrets stay out only after a yes. Returns the exit code. */
 [[nodiscard]] int snapshot_secrets_open(
-    struct ctl_snapshot *s, const struct ctl_line *line, bool may_ask);
+    struct ctl_snapshot *s, const struct ctl_line *line, bool is_restored);
 
 /* Adds to @object, and returns it: whether @s is `sealed`, its readable `secrets`, the kinds that
  * are `missing`, and the number of its `damaged_rows`. */

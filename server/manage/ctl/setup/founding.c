@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "server/manage/admin/setup/step.h"
 #include "server/manage/ctl/init/home.h"
 #include "server/manage/ctl/init/init_parts.h"
 #include "server/manage/ctl/init/join.h"
@@ -86,35 +87,24 @@ int founding_restore_snapshot(const struct founding *f, const struct ctl_snapsho
     return publish_draft();
 }
 
-/* The accounts of a backup take the place of a first one. */
-static int choose_account(struct founding *f, const struct ctl_snapshot *backup)
-{
-    if (snapshot_secrets_have_account(backup)) {
-        f->user = nullptr;
-    } else if (f->passphrase != nullptr && f->user != nullptr && f->password[0] == '\0') {
-        return ctl_fail(CTL_REFUSED, "this backup has no accounts; next step: choose a password");
-    }
-    return CTL_DONE;
-}
-
 static int unseal_and_restore(const struct founding *f, struct ctl_snapshot *snapshot)
 {
     struct founding chosen = *f;
+    const int r = snapshot_secrets_try(snapshot, f->password);
 
-    if (f->passphrase == nullptr) {
-        (void)snapshot_secrets_try(snapshot, f->password); /* most owners choose their old one */
+    if (r == STORE_WRONG_KEY && !f->may_lack_secrets) {
+        (void)json_object_set_new(f->result, SETUP_STEP_ASKS, json_string("without_secrets"));
+        return snapshot_secrets_refuse(snapshot, r);
+    }
+    if (r < 0) {
+        return snapshot_secrets_refuse(snapshot, r);
+    }
+    if (snapshot_secrets_have_account(snapshot)) {
+        chosen.user = nullptr;
     }
 
-    int exit = snapshot_secrets_unseal(snapshot, f->passphrase);
+    const int exit = founding_restore_snapshot(&chosen, snapshot);
 
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    exit = choose_account(&chosen, snapshot);
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    exit = founding_restore_snapshot(&chosen, snapshot);
     if (exit != CTL_DONE) {
         return exit;
     }

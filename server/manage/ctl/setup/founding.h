@@ -13,14 +13,15 @@ struct founding {
     uint16_t web_port;
     const char *user, *password; /* the first account; nullptr: none */
     const struct ctl_line *line; /* of `snapshot restore`; nullptr: of the page */
-    const char *passphrase;      /* for founding_restore(); nullptr: none */
+    bool may_lack_secrets;       /* for founding_restore(): the owner has agreed to that */
     json_t *result;              /* likewise: gets what has come back, and what is missing */
 };
 
 /* A cluster without settings, which serves no client yet. */
 [[nodiscard]] int founding_new(const struct founding *f);
 
-/* The cluster in the file @backup, with its name. It serves as soon as the node runs. */
+/* The cluster in the file @backup, with its name. It serves as soon as the node runs. The password
+ * opens the file, and is that of a first account if no account comes back. */
 [[nodiscard]] int founding_restore(const struct founding *f, const char *backup);
 [[nodiscard]] int founding_restore_snapshot(
     const struct founding *f, const struct ctl_snapshot *backup);

@@ -116,7 +116,7 @@ static int read_founding(const struct step *s, struct founding *ret)
         .web_port = home_web_port(),
         .user = text_of(s, "name", ""),
         .password = text_of(s, "password", ""),
-        .passphrase = text_of(s, "passphrase", nullptr),
+        .may_lack_secrets = member_is_true(s->order, "without_secrets"),
         .result = s->result,
     };
     (void)ip4_parse(text_of(s, "address", ""), &ret->address);
