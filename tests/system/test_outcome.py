@@ -8,7 +8,9 @@ import json
 import os
 
 import pytest
+from browser import Browser
 from chance import chance
+from commands import ctl
 from conftest import ask_for_text, no_crash, usual_lab
 from dhcp6 import INFORMATION_REQUEST, REBIND, REQUEST as REQUEST6, SOLICIT, duid_ll, ia_na, ia_pd, oro, u16s
 from https import JSON, add_tokens
@@ -17,10 +19,12 @@ from lab import LAN, LAN6
 from rawclient import ACK, DISCOVER, OFFER, REQUEST, RawClient
 from rawclient6 import Cable, Client6
 from relayed import packed
+from reservation_page import choose
 
 ROUNDS = int(os.environ.get("LEASEHOLD_ROUNDS", 25))
 MACS = [f"02:00:0{n % 3}:00:00:0{n}" for n in range(8)]
 PHONES = MACS[:3]
+EDIT = JSON | {"If-Match": "*"}
 OF_CLIENTS = {"clients-unserved", "pool-too-small", "option-lost"}
 
 # The first value is that of the beginning.
@@ -133,7 +137,7 @@ class Site:
         self.hosts += [Host6(cable, mac, ia_na if n % 3 == 0 else ia_pd) for n, mac in enumerate(MACS[:4])]
         self.marker = Client6(cable)
         self.state = {"settings": {key: values[0] for key, values in CHOICES.items()}, "rows": {}, "blocks": set()}
-        assert self.api("PUT", "/v1/settings?force=yes", settings_of(self.state["settings"]))[0] == 200
+        assert self.api("PUT", "/v1/settings?force=yes", settings_of(self.state["settings"]), EDIT)[0] == 200
         assert self.marker.ask(INFORMATION_REQUEST)  # the socket for IPv6 is open
         self.backups = []
 
@@ -183,7 +187,7 @@ class Site:
     def change_settings(self):
         for key in chance.sample(sorted(CHOICES), chance.choice((1, 1, 2))):
             self.state["settings"][key] = chance.choice(CHOICES[key])
-        return "PUT", "/v1/settings", settings_of(self.state["settings"]), JSON | {"If-Match": "*"}
+        return "PUT", "/v1/settings", settings_of(self.state["settings"]), EDIT
 
     def mend_settings(self):
         self.state["settings"] |= {key: values[0] for key, values in CHOICES.items() if chance.random() < 0.8}
@@ -264,7 +268,7 @@ PATHS = {Site.change_settings: 8, Site.mend_settings: 4, Site.add_reservation: 2
          Site.remove_reservation: 1, Site.remove_reservations: 1, Site.use_kea: 1, Site.block: 2, Site.unblock: 2, Site.revert: 2}
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def lab():
     with usual_lab(1, "46") as made:
         made.start()
@@ -296,3 +300,44 @@ def test_a_change_is_harmful_exactly_if_it_hurts_a_client_that_it_does_not_name(
             assert not harms or change in (Site.change_settings, Site.mend_settings, Site.revert) or "prefix" in request[1], story
             seen["harmful" if harms else "meant" if hurt else "harmless"] += 1
         print(dict(seen))
+
+
+def test_the_dialogs_and_commands_tell_what_the_review_has_found(lab):
+    with Cable(lab, lab.add_client("room", "02:ff:00:00:00:01")) as cable, Browser(lab.nodes[1].namespace, lab.folder) as page:
+        site = Site(lab, cable)
+        site.state["settings"] |= {"pool": (100, 106), "written": MACS[7:]}
+        assert not site.make("PUT", "/v1/settings", settings_of(site.state["settings"]), EDIT)
+        for mac, address in ((MACS[0], host(MACS[0])), (MACS[1], f"{LAN}.100")):
+            assert not site.make("POST", "/v1/reservations", {"hw-address": mac, "address": address})
+        site.start_anew(site.hosts[:len(MACS)])
+        effect = ["1 lease ends, and its client gets no other address",
+                  "1 lease ends at its next renewal, and its client gets another address", "1 lease is renewed as before"]
+        assert ctl(site.node, "reservation", "remove", "--where", "network=lan", "--dry-run")[1].splitlines()[-3:] == effect
+        code, _, said = ctl(site.node, "block", "add", "--hw-prefix", "02:00:01")
+        assert code == 1 and "the clients of 3 leases would get no answer" in said and "--force" in said
+
+        page.enter(site.node, "admin", "networks/lan")
+        page.click("Its clients")
+        page.click("Change all 8")
+        page.click("Remove their reservations")
+        page.sees("Remove 3 reservations", *effect)
+        page.looks_right("outcome-effect")
+        page.click("Cancel")
+
+        page.go("machines")
+        choose(lab, page, f'ip;mac;options\n{LAN}.50;02:00:09:00:00:00;{{"routers": "10.9.9.1"}}\n'.encode())
+        page.sees("Import 1 reservation", "In line 2, the gateway 10.9.9.1 is not a host of the subnet")
+        page.press("Import")
+        page.sees("1 reservation is imported.")
+
+        page.go("machines?show=blocked")
+        page.click("Add a block")
+        page.choose("What", "MACs that begin with")
+        page.type("Which", "02:00:01")
+        page.press("Block")
+        page.sees("This change is harmful", "The clients of 3 leases would get no answer when they renew.")
+        page.looks_right("outcome-harm")
+        assert not site.node.sql("select 1 from blocks")
+        page.click("Make the change")
+        page.sees("02:00:01 is blocked.")
+        assert {one.mac for one in site.find_hurt(set())} == set(MACS[1::3])

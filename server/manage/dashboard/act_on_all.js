@@ -7,7 +7,7 @@ import { mindingFile, sendEdit } from "./in_settings.js";
 import { act, ASKS, explain, field, propose } from "./tell.js";
 import { doneWith } from "./undo.js";
 import { verbatim } from "./verbatim.js";
-import { count, plural } from "./words.js";
+import { count, plural, sentence } from "./words.js";
 
 const SHOWN = 5;
 
@@ -37,7 +37,8 @@ const ACTS = [
   },
   {
     route: "unreserve", label: "Remove their reservations", noun: "reservation", verb: "Remove",
-    done: "Removed", purpose: "Each client keeps its address until its lease ends.",
+    done: "Removed",
+    purpose: "A client keeps its address only if that is in a pool which it may use.",
   },
   {
     route: "unblock", label: "Unblock them", noun: "block", verb: "Lift", done: "Lifted",
@@ -74,7 +75,8 @@ async function review(one, filter, isAgain = false) {
     verb: one.verb,
     isGrave: true,
     says: [isAgain && "The list has changed meanwhile, so nothing was done. It now has these:",
-      hitsOf(plan), one.purpose, one.isFinal && "This cannot be undone."],
+      hitsOf(plan), ...plan.effect?.map(sentence) ?? [one.purpose],
+      one.isFinal && "This cannot be undone."],
     fields: [one.promise && field(one.promise, { name: "sure", type: "checkbox", required: true })],
     act: mindingFile(async () => {
       try {

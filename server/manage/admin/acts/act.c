@@ -248,6 +248,7 @@ static void answer_sorted(struct act *act)
         J_INT("changed", 0),
         J_INT("etag", etag_of(act)),
         J_VALUE("sample", sample_of(act)),
+        J_VALUE_IF("effect", is_dry_run && act->foretell != nullptr ? act->foretell(act) : nullptr),
         J_TEXT_IF("note", act->note));
 
     if (result != nullptr && (is_dry_run || run_all(act, result))) {

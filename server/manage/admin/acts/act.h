@@ -39,6 +39,9 @@ struct act {
     /* Makes one batch. Returns the response to that change, or nullptr with the answer filled
      * in. */
     json_t *(*run)(const struct act *act, struct act_batch *batch);
+    /* For a dry run: returns sentences on what the act does to clients, or nullptr if the node
+     * cannot tell. May be nullptr. */
+    json_t *(*foretell)(const struct act *act);
     const void *data;  /* for run() */
     size_t max;        /* of the rows */
     bool is_narrowed;  /* the request has a condition */

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/own.h"
 #include "server/manage/admin/acts/act.h"
 #include "server/manage/admin/common/bulk.h"
 #include "server/manage/admin/machines/machines.h"
@@ -9,6 +10,7 @@
 #include "server/manage/admin/reservations/block_set.h"
 #include "server/manage/admin/reservations/block_value.h"
 #include "server/manage/admin/reservations/reservation_select.h"
+#include "server/manage/admin/reservations/rows_review.h"
 
 /* Removes the reservations or blocks of a selection, or those of a selection of clients. */
 
@@ -91,6 +93,61 @@ static json_t *remove_reservations(const struct act *act, struct act_batch *batc
 
     arena_deinit(&arena);
     return done;
+}
+
+static int remove_from_map(const void *edits, struct network_map *map)
+{
+    const struct act *act = edits;
+
+    for (size_t i = 0; i < act->n; i++) {
+        if (reservation_table_find(operator_reservations(map), act->rows[i].id) != nullptr) {
+            network_map_remove_reservation(map, act->rows[i].id);
+        }
+    }
+    return 0;
+}
+
+/* Tries the removal of the rows that are in the settings, which come first. */
+static bool edit_settings(const struct act *act, struct http_answer *answer, struct change_set *set)
+{
+    while (set->n < act->n && act->rows[set->n].is_in_settings) {
+        set->n++;
+    }
+    if (set->n == 0) {
+        return true;
+    }
+    set->changes = arena_array(set->arena, set->n, sizeof *set->changes);
+    for (unsigned i = 0; set->changes != nullptr && i < set->n; i++) {
+        set->changes[i].name.id = act->rows[i].id;
+    }
+
+    json_auto_t *done =
+        set->changes == nullptr ? nullptr : change_set_run_whole(act->request, answer, set);
+
+    return done != nullptr;
+}
+
+static json_t *foretell_removal(const struct act *act)
+{
+    CLEANUP(arena_deinit) struct arena arena;
+    CLEANUP(http_answer_deinit) struct http_answer unused = {};
+    struct change_set set = { .is_dry_run = true, .is_reviewed = true, .arena = &arena };
+    json_auto_t *harms = json_array();
+    json_t *effect = nullptr;
+
+    arena_init(&arena);
+    if (act->n == 0 || !edit_settings(act, &unused, &set) ||
+        query_gate_enter(act->request->gate) != 0) {
+        return nullptr;
+    }
+
+    const struct forecast_change change = { .document = set.document,
+                                            .edit_rows = remove_from_map,
+                                            .edits = act };
+    const bool is_done = rows_review_ask(act->request, &unused, change, harms, &effect);
+
+    query_gate_leave(act->request->gate);
+    return is_done ? effect : nullptr;
 }
 
 static void write_reservations(const struct where *where, struct strbuf *sql)
@@ -249,6 +306,7 @@ static void remove_rows(
     struct where where = {};
 
     arena_init(&r.act.arena);
+    r.act.foretell = kind == &reservations ? foretell_removal : nullptr;
 
     const bool is_read =
         is_of_clients ? select_clients(&r) : where_read(request, answer, kind->list, &where);

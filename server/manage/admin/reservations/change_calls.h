@@ -56,7 +56,7 @@ extern const struct call_task change_trial_task;
 [[nodiscard]] bool change_review_allows(
     const struct http_request *request,
     struct http_answer *answer,
-    struct change_set *set,
+    const struct change_set *set,
     struct drafts *drafts,
     struct bytes document);
 

@@ -92,7 +92,7 @@ static json_t *text_of_fault(const struct draft *d)
 bool change_review_allows(
     const struct http_request *request,
     struct http_answer *answer,
-    struct change_set *set,
+    const struct change_set *set,
     struct drafts *drafts,
     struct bytes document)
 {
@@ -100,7 +100,7 @@ bool change_review_allows(
                                             .edit_rows = edit_rows,
                                             .edits = drafts };
     json_auto_t *harms = json_array();
-    bool asks_clients = set->ret_effect != nullptr;
+    bool asks_clients = false;
 
     if (harms == nullptr || !add_queues(set, drafts, harms)) {
         return false;
@@ -115,6 +115,6 @@ bool change_review_allows(
             return false;
         }
     }
-    return (!asks_clients || rows_review_ask(request, answer, change, harms, set->ret_effect)) &&
+    return (!asks_clients || rows_review_ask(request, answer, change, harms, nullptr)) &&
            rows_review_allows(request, answer, harms);
 }

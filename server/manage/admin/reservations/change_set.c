@@ -653,6 +653,8 @@ static json_t *judge_and_propose(struct run *r)
         return nullptr;
     }
     if (r->file != nullptr) {
+        r->set->document =
+            r->set->is_dry_run ? arena_copy(r->set->arena, document) : r->set->document;
         return propose(r);
     }
     for (unsigned i = 0; i < r->drafts->n; i++) {

@@ -53,12 +53,12 @@ struct change_set {
     bool is_single;   /* the request is about one reservation */
     bool is_import;   /* all additions are one event, which names `import_file` */
     struct bytes import_file;
-    json_t **ret_effect; /* gets what happens to the clients (rows_review.h); may be nullptr */
     struct arena *arena;
 
     /* results */
-    unsigned n_refused; /* by the last run */
-    bool is_applied;    /* if it was split, some changes may be refused even so */
+    struct bytes document; /* of a dry run that edits the settings: those, encoded; in the arena */
+    unsigned n_refused;    /* by the last run */
+    bool is_applied;       /* if it was split, some changes may be refused even so */
 };
 
 /*

@@ -21,6 +21,7 @@ static void print_hits(const struct ctl_line *line, const json_t *answer)
     static const char *const headings[] = { "ADDRESS", "CLIENT", "NETWORK", "NAME" };
     static const char *const members[] = { "address", "client", "network", "name" };
     const json_t *sample = json_object_get(answer, "sample");
+    const json_t *effect = json_object_get(answer, "effect");
     const long long n = member_number(answer, "selected");
     struct table *table = n == 0 ? nullptr : table_new(headings, ARRAY_LENGTH(headings));
 
@@ -39,6 +40,9 @@ static void print_hits(const struct ctl_line *line, const json_t *answer)
         (void)printf("and %zu more\n", (size_t)n - json_array_size(sample));
     }
     (void)printf("selected: %lld %s\n", n, noun_of(line, n));
+    for (size_t i = 0; i < json_array_size(effect); i++) {
+        (void)puts(json_string_value(json_array_get(effect, i)));
+    }
     (void)table_free(table);
 }
 
