@@ -57,7 +57,8 @@ def settings_of(c):
         return {"dns-servers": [f"{LAN6}::53"]} if c["dns-servers"] == scope else {}
 
     def pool(ends, only_for, text, **more):
-        return [{"range": "-".join(map(text.format, ends)), **({"classes": [only_for]} if only_for else {}), **more}] if ends else []
+        more |= {"classes": [only_for]} if only_for else {}
+        return [{"range": "-".join(map(text.format, ends)), **more}] if ends else []
 
     classes = [{"name": "phones", "match": {"vendor-class": "phone"}, "options": options("phones") | options6("phones")},
                {"name": "listed", "match": {"any": [{"hw-address-prefix": mac} for mac in c["listed"]]}}]
@@ -68,7 +69,8 @@ def settings_of(c):
     ipv6 = {"subnets": [{"subnet": f"{LAN6}::/64", "pools": pool(c["pool6"], c["pool6 is for"], "::{:x}")}],
             "delegation": [{"prefix": f"2001:db8:8000::/{c['prefixes']}", "length": 56}] if c["prefixes"] else [],
             "options": options6("ipv6")}
-    return json.dumps({"without-quorum": "renew", "classes": [one | {"block": c["blocked class"] == one["name"]} for one in classes],
+    return json.dumps({"without-quorum": "renew",
+                       "classes": [one | {"block": c["blocked class"] == one["name"]} for one in classes],
                        "networks": [{"name": "lan", "on-move": c["on-move"], "options": options("network"), "subnets": [subnet],
                                      "ipv6": ipv6}]}, indent=1)
 
@@ -196,7 +198,8 @@ class Site:
     def new_rows(self, n):
         free = [mac for mac in MACS[:6] if mac not in self.state["rows"]]
         rows = [{"hw-address": mac, **chance.choice(({"address": host(mac)}, {"subnet": f"{LAN}.0/24"})),
-                 **chance.choice(({}, {"classes": ["phones"]}, {"classes": ["listed"]}, {"options": {"routers": {"send": False}}}))}
+                 **chance.choice(({}, {"classes": ["phones"]}, {"classes": ["listed"]},
+                                  {"options": {"routers": {"send": False}}}))}
                 for mac in chance.sample(free, min(n, len(free)))]
         self.state["rows"] |= {row["hw-address"]: row for row in rows}
         return rows
@@ -245,7 +248,8 @@ class Site:
     def make(self, method, path, *more):
         """Makes the change, by force if need be. Returns its harms."""
         if method == "KEA":
-            answer = post(self.node, json.dumps({"command": path, "arguments": more[0]}), JSON | basic(self.node.tokens["operate"]))
+            body = json.dumps({"command": path, "arguments": more[0]})
+            answer = post(self.node, body, JSON | basic(self.node.tokens["operate"]))
             assert answer[2][0]["result"] == 0, answer
             return []
         status, answer = self.api(method, path, *more)

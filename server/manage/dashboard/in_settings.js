@@ -24,7 +24,8 @@ export const onlyAdmin = (verb) => may("operate") && !may("admin")
 
 /** @type {(method: string, path: string, body?: object, headers?: object) => Promise<any>} */
 export const sendEdit = (method, path, body, headers) => {
-  const mayHarm = /^(\w+ reservations|PUT blocks|POST machines:unreserve)/.test(`${method} ${path}`);
+  const mayHarm = /^(reservations|machines:unreserve)/.test(path)
+    || (method === "PUT" && path.startsWith("blocks/"));
   const flags = [mayOutdateFile && "edit-settings=yes", acceptsHarm && mayHarm && "force=yes"]
     .filter(Boolean).join("&");
   const query = flags && `${path.includes("?") ? "&" : "?"}${flags}`;
