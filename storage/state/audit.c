@@ -37,6 +37,9 @@ static void add_reservation(
     strbuf_printf(&e->fields, " id=%016" PRIx64, row->id);
     add_network(e, operator_reservation_network(a->s->map, row));
     audit_add_reservation(&e->fields, row, former);
+    if (a->level >= LEVEL_OF_AUDITED_FILES) {
+        audit_add_text(&e->fields, "file", a->c->import_file);
+    }
 }
 
 static int describe_put_reservation(struct audit_event *e, const struct apply_context *a)

@@ -5,7 +5,7 @@
 #include "storage/settings/network.h"
 
 /*
- * Writes the key=value fields of an event in the audit log. Pure, and private to storage/.
+ * Writes the key=value fields of an event in the audit log. Pure.
  *
  * A value is escaped like a line of the log, and quoted if it is free text. Each function appends
  * to @out, with a space before each field.

@@ -27,7 +27,8 @@ VIEWS = [view for name in ("views.sql", "views6.sql")
          for view in re.findall(r"^CREATE VIEW (\w+)", (SOURCE / "storage/db/schema" / name).read_text(), re.M)
          if re.search(rf"^### .*\b{view}\b", MANUAL.partition("## Views")[2], re.M)]
 SERVERS = ("kea", "dhcpd", "dnsmasq")
-RESERVE_ALL, UNRESERVE_ALL = "reservation import hosts.csv --update", "reservation remove --where origin=command --yes"
+UPDATE = "--update --accept file-outdated"
+RESERVE_ALL, UNRESERVE_ALL = f"reservation import hosts.csv {UPDATE}", "reservation remove --where origin=command --yes"
 
 # The words of a job; after a `<`, those of the commands that prepare it. `> FILE` keeps the output.
 COMMANDS = [
@@ -43,8 +44,8 @@ COMMANDS = [
     f"who {ADDRESS}", f"who {MAC}", "who host-777", "who nobody",
     "reservation list", "reservation list --json", "reservation export --format csv", "reservation export --format rsc",
     "reservation list --where network=vlan-7", "reservation export --where network=vlan-7 --format csv",
-    f"reservation import hosts.csv < {UNRESERVE_ALL}", "reservation import other.csv --update --dry-run",
-    f"{RESERVE_ALL} < reservation import other.csv --update",
+    f"reservation import hosts.csv < {UNRESERVE_ALL}", "?reservation import other.csv --update --dry-run",
+    f"{RESERVE_ALL} < reservation import other.csv {UPDATE}",
     "reservation import --where origin=command hosts.csv --update --prune --dry-run",
     f"{UNRESERVE_ALL} < {RESERVE_ALL}", f"undo done < {RESERVE_ALL} < {UNRESERVE_ALL} --json > done",
     f"reservation add {net(4)}.250 --hw-address {reserved_mac(-1, 0)} < ?reservation remove {net(4)}.250",

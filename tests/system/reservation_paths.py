@@ -140,7 +140,7 @@ class Csv:
         path = os.path.join(self.node.lab.folder, "hosts.csv")
         with open(path, "w") as f:
             f.write("\n".join(rows) + "\n")
-        command(self.node, "reservation", "import", path, "--update", "--edit-settings")
+        command(self.node, "reservation", "import", path, "--update", "--edit-settings", "--accept", "file-outdated")
         # A row that moves a host onto a reserved address of another network also reads as a new card for that address.
         for left in (old.keys() - new.keys()) & table_of(self.node).keys():
             if any(new.get(taken) == old[left] and network_of(taken) != network_of(left) for taken in old):

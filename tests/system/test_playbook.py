@@ -66,3 +66,7 @@ def test_a_play_declares_settings_and_reservations(lab, play):
 
     assert play(harmful, HOSTS[:-1], "-e", "leasehold_force=true") == ["settings", "reservations"]
     assert reserved().count("Комната") == 499 and "192.168.77.20 " in reserved() and "10.9.0.9 " in reserved()
+
+    do(lab.nodes[1], "reservation", "set", "10.9.1.1", "--comment", "moved")
+    assert "line 2 of the file puts back" in play(harmful, HOSTS[:-1]) and "moved" in reserved()
+    assert play(harmful, HOSTS[:-1], "-e", "leasehold_accept=file-outdated") == ["reservations"] and "moved" not in reserved()

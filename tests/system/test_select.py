@@ -227,7 +227,8 @@ def test_a_client_is_in_each_network_where_it_has_something_and_its_notes_count_
     assert ask(lab, f"machines:unreserve?{own}=vlan40", "POST")["changed"] == 1
     assert ask(lab, f"machines?{own}=vlan40")["total"] == 0
     ask(lab, "leases:import", "POST", {"leases": [{"address": "10.40.203.9", "hw_address": laptop, "expires_at_ms": None}]})
-    assert [ask(lab, f"machines:revoke?{own}={network}&dry-run=yes", "POST")["selected"] for network in ("lan", "vlan40")] == [1, 1]
+    for network in "lan", "vlan40":
+        assert ask(lab, f"machines:revoke?{own}={network}&dry-run=yes", "POST")["selected"] == 1
     run(lab, "reservation remove --yes", "tag=away")
     run(lab, "lease release --force --yes", "hw-address=02:00:00:0b:*")
 

@@ -54,7 +54,7 @@ def before(lab):
     """The export, whose own import takes back what the test has changed."""
     text = export(lab)
     yield text
-    assert take(lab, text.encode(), "--update", "--edit-settings")[0] == 0
+    assert take(lab, text.encode(), "--update", "--edit-settings", "--accept", "file-outdated")[0] == 0
     assert export(lab) == text
 
 
@@ -243,7 +243,14 @@ def test_the_dashboard_shows_and_applies_the_differences(lab, before):
         page.looks_right("import-differences")
         page.press("Import")
         page.sees("30 reservations are changed.")
-    assert export(lab).count("Склад; стол") == 23
+        assert export(lab).count("Склад; стол") == 23
+        outdated = export(lab)
+        do(lab.node, "reservation", "set", f"{LAN}.11", "--comment", "Новый принтер")
+        choose(lab, page, outdated.encode())
+        page.sees("Change 1 reservation", "of the file puts back what root has recently changed", "comment: Новый принтер \u2192")
+        page.looks_right("import-outdated")
+        page.press("Import")
+        page.sees("1 reservation is changed.")
 
 
 def test_the_dashboard_asks_which_column_is_meant(lab, added):

@@ -167,7 +167,7 @@ class Requests:
         rows = "".join(f"10.{self.n}.0.{a},02:00:00:00:0{self.n}:{b:02x},c{chance.randrange(3)}\n"
                        for a, b in zip(hosts, chance.choice([hosts, hosts[::-1]])))
         how = chance.choice([{"update": "yes", "partial": "yes"}] * 2 + [{"prune": "yes", "network": self.network}])
-        return Request(body=f"ip,mac,comment\n{rows}", query=how | self.edit(), headers=CSV)
+        return Request(body=f"ip,mac,comment\n{rows}", query=how | self.edit() | {"accept": "file-outdated"}, headers=CSV)
 
     def make_static(self):
         return Request((self.leased,), query=self.edit())

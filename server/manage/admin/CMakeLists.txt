@@ -87,6 +87,7 @@ add_library(admin STATIC
   common/bulk.c
   common/call.c
   common/change.c
+  common/consent.c
   common/destinations.c
   common/event_text.c
   common/feature_level.c
@@ -214,6 +215,7 @@ add_library(admin STATIC
   reservations/change_set.c
   reservations/class_unblock.c
   reservations/make_static.c
+  reservations/outdated_rows.c
   reservations/old_device.c
   reservations/reservation_export.c
   reservations/reservation_import.c

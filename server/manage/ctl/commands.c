@@ -207,7 +207,7 @@ const struct ctl_command ctl_commands[] = {
                 "--where selects and the file lacks; it asks first, or needs --yes. IMPORT.md in "
                 "/usr/share/doc/leasehold has the details.",
         .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(COLUMNS), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(PRUNE),
-                   OPT(WHERE), OPT(YES), OPT(EDIT_SETTINGS), OPT(FORCE)),
+                   OPT(WHERE), OPT(YES), OPT(EDIT_SETTINGS), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_reservation_import_csv,
     },
     {
@@ -235,7 +235,7 @@ const struct ctl_command ctl_commands[] = {
                 "Repeat --hw-address for a device with several MAC addresses. With "
                 "--edit-settings, such a reservation is written into the settings.\n\n"
                 "In --option, [A, B] is a list, and routers={send: no} gives the client no gateway.",
-        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS), OPT(FORCE)),
+        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_reservation_add,
     },
     {
@@ -248,7 +248,7 @@ const struct ctl_command ctl_commands[] = {
                 "changes it at the same time, one of the two changes is refused.\n\n"
                 "A reservation of the settings is changed in their text, as a new version. If "
                 "they are kept in a file, change it there, or add --edit-settings.",
-        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS), OPT(OLD_DEVICE_GONE), OPT(FORCE)),
+        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS), OPT(OLD_DEVICE_GONE), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_reservation_set,
     },
     {
@@ -258,7 +258,7 @@ const struct ctl_command ctl_commands[] = {
         .done = "removed reservation",
         .more = "The client keeps the address only if that is in a pool which admits it. For a reservation of the "
                 "settings, see reservation set." MANY_MORE("reservation list"),
-        .options = OPTIONS(API, OPT(JSON), OPT(EDIT_SETTINGS), OPT(FORCE), MANY_OPTIONS),
+        .options = OPTIONS(API, OPT(JSON), OPT(EDIT_SETTINGS), OPT(FORCE), OPT(ACCEPT), MANY_OPTIONS),
         .run = ctl_act,
         .many = { REQUEST(remove_reservations), "removed", "reservation", "reservations" },
     },
@@ -276,7 +276,7 @@ const struct ctl_command ctl_commands[] = {
         .done = "blocked",
         .more = "Give one of --client-id, --hw-address, --hw-prefix, --duid, --address. A blocked "
                 "client keeps its address until its lease ends. A prefix that hits running clients needs --force.",
-        .options = OPTIONS(BLOCK_OPTIONS, OPT(COMMENT), OPT(FORCE)),
+        .options = OPTIONS(BLOCK_OPTIONS, OPT(COMMENT), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_block_change,
     },
     {
@@ -296,7 +296,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "FILE has what the change has printed with --json; - is the standard input. The "
                 "node refuses if somebody has changed the same things since. Former settings that "
                 "would now be harmful need --force.",
-        .options = OPTIONS(API, OPT(JSON), OPT(FORCE)),
+        .options = OPTIONS(API, OPT(JSON), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_undo,
     },
     {
@@ -551,7 +551,7 @@ const struct ctl_command ctl_commands[] = {
                 "what would come back, change and be removed, and asks; a script needs --yes, "
                 "or --force if the change of the settings is harmful. If "
                 "it is cut off, run it again. It exits with 1 if something could not come back.",
-        .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(JSON)),
+        .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(ACCEPT), OPT(JSON)),
         .run = ctl_snapshot_revert,
     },
     {
@@ -813,7 +813,7 @@ const struct ctl_command ctl_commands[] = {
                 "subnet, it offers to move its addresses along, and --yes agrees to that. "
                 "An edit that is not applied stays in a file in $TMPDIR or /var/tmp; give that as "
                 "FILE to continue.",
-        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE)),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_settings_edit,
     },
     {
@@ -829,7 +829,7 @@ const struct ctl_command ctl_commands[] = {
                 "terminal, the command shows the review, and asks before a harmful change or one "
                 "that affects more than three clients. In a script, or with --yes, it refuses a "
                 "harmful change unless you add --force.",
-        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(STRICT)),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(ACCEPT), OPT(STRICT)),
         .run = ctl_settings_apply,
     },
     {
@@ -883,7 +883,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Reservations that were added by command stay, or move back with a subnet that "
                 "was renumbered. If one of them conflicts with the earlier settings, the command "
                 "is refused.",
-        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE)),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_settings_rollback,
     },
     {

@@ -1,6 +1,7 @@
 #include "server/manage/admin/networks/settings_harms.h"
 
 #include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/consent.h"
 #include "server/manage/admin/networks/settings_warnings.h"
 #include "server/manage/review/affected.h"
 #include "server/manage/review/harms.h"
@@ -57,6 +58,7 @@ bool settings_trial_run(
                          affected_judge(affected, harms);
 
     (void)affected_free(affected);
+    consent_waive(request, harms);
     return is_done;
 }
 

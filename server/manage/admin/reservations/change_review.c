@@ -99,7 +99,7 @@ bool change_review_allows(
     const struct forecast_change change = { .document = document,
                                             .edit_rows = edit_rows,
                                             .edits = drafts };
-    json_auto_t *harms = json_array();
+    json_auto_t *harms = set->harms == nullptr ? json_array() : json_copy(set->harms);
     bool asks_clients = false;
 
     if (harms == nullptr || !add_queues(set, drafts, harms)) {

@@ -622,6 +622,17 @@ static json_t *propose(struct run *r)
     return result;
 }
 
+/* Replaces the refusal of a harmful set by any that a yes would only lead to, such as that of a
+ * role which is limited to other networks. */
+static void prefer_other_refusal(struct run *r)
+{
+    const bool is_dry_run = r->set->is_dry_run;
+
+    r->set->is_dry_run = true;
+    json_decref(propose(r));
+    r->set->is_dry_run = is_dry_run;
+}
+
 static json_t *judge_and_propose(struct run *r)
 {
     const uint64_t version = r->set->settings_version;
@@ -650,6 +661,7 @@ static json_t *judge_and_propose(struct run *r)
     const struct bytes document = r->file == nullptr ? (struct bytes){} : r->file->encoded;
 
     if (!change_review_allows(&r->request, r->answer, r->set, r->drafts, document)) {
+        prefer_other_refusal(r);
         return nullptr;
     }
     if (r->file != nullptr) {

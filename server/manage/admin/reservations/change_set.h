@@ -53,6 +53,7 @@ struct change_set {
     bool is_single;   /* the request is about one reservation */
     bool is_import;   /* all additions are one event, which names `import_file` */
     struct bytes import_file;
+    json_t *harms; /* that the caller has found, or nullptr */
     struct arena *arena;
 
     /* results */

@@ -10,6 +10,7 @@
 #include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/http/browser.h"
 #include "server/manage/admin/leases/cache.h"
+#include "server/manage/admin/reservations/outdated_rows.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/manage/admin/reservations/reservation_merge.h"
 #include "server/services/json/member.h"
@@ -428,8 +429,15 @@ static bool change_all(const struct reservation_reading *in)
 {
     struct bulk_input *input = in->call->input;
     struct change_set set = set_of(in);
+    json_auto_t *harms = json_array();
+    const bool applies = bulk_decide(in->call);
+    const bool is_refused = input->n_refused > 0 && !input->is_partial;
 
-    if (!run(in, &set, !bulk_decide(in->call))) {
+    set.harms = harms;
+    if (in->import->is_csv && !is_refused && !outdated_rows_add_harms(in, harms)) {
+        return false;
+    }
+    if (!run(in, &set, !applies)) {
         return false;
     }
     /* A row may need one that is left out, as in a swap. Then none is applied. */
@@ -449,6 +457,9 @@ static bool read_csv(struct reservation_reading *in, const char *type)
 {
     uint64_t expected = UINT64_MAX;
 
+    if (in->call->import_file.n == 0) { /* the audit log tells a file's changes by its name */
+        in->call->import_file = bytes_of_text("CSV");
+    }
     if (!handler_read_if_match(in->request, in->answer, &expected) ||
         !reservation_import_read_csv(in, type)) {
         return false;

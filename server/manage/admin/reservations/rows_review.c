@@ -1,5 +1,6 @@
 #include "server/manage/admin/reservations/rows_review.h"
 
+#include "server/manage/admin/common/consent.h"
 #include "server/manage/review/affected.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
@@ -50,6 +51,7 @@ bool rows_review_allows(
     if (harms == nullptr || !handler_read_flag(request, answer, "force", &is_forced)) {
         return false;
     }
+    consent_waive(request, harms);
     if (is_forced || json_array_size(harms) == 0) {
         return true;
     }

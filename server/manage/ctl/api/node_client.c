@@ -13,6 +13,7 @@
 #include "server/services/json/member.h"
 #include "server/services/outbound/secret.h"
 
+constexpr int ACCEPT_MAX = 512;
 constexpr int ANSWER_MAX = 256 * 1024 * 1024;
 constexpr int URL_SIZE = 8192;
 constexpr int CONNECT_TIMEOUT_S = 5;
@@ -109,8 +110,16 @@ static bool make_url(const struct node_request *request, char out[URL_SIZE])
         rest += strcspn(rest, "}") + 1;
     }
     strbuf_printf(&url, "%s", rest);
-    if (request->query != nullptr && request->query[0] != '\0') {
+
+    const bool has_query = request->query != nullptr && request->query[0] != '\0';
+    char accept[ACCEPT_MAX] = "";
+
+    if (has_query) {
         strbuf_printf(&url, "?%s", request->query);
+    }
+    if (request->accept != nullptr) {
+        url.overrun |= !url_add_parameter(accept, sizeof accept, "accept", request->accept);
+        strbuf_printf(&url, "%c%s", has_query ? '&' : '?', accept);
     }
     return !url.overrun;
 }
@@ -312,6 +321,22 @@ bool node_finds_harm(const json_t *body)
     return json_array_size(json_object_get(body, "harms")) > 0;
 }
 
+static void print_way_out(const json_t *harms)
+{
+    char text[ACCEPT_MAX];
+    struct strbuf kinds = strbuf_of(text, sizeof text);
+
+    for (size_t i = 0; i < json_array_size(harms); i++) {
+        const char *kind = member_text(json_array_get(harms, i), "kind");
+
+        if (strstr(text, kind) == nullptr) {
+            strbuf_separate(&kinds, ",");
+            strbuf_printf(&kinds, "%s", kind);
+        }
+    }
+    escape_print_error("leasehold: if that is what you want, add --force, or --accept ", text);
+}
+
 /* Prints the node's error response, and returns the matching exit code. */
 static int refuse(const struct node_response *answer, const char *file)
 {
@@ -326,7 +351,7 @@ static int refuse(const struct node_response *answer, const char *file)
     escape_print_error("leasehold: ", detail == nullptr ? status : detail);
     print_judgement(answer->body, 1); /* the detail has the first harm */
     if (node_finds_harm(answer->body)) {
-        (void)ctl_fail(0, "if that is what you want, add --force");
+        print_way_out(json_object_get(answer->body, "harms"));
     }
     return is_minority ? CTL_NO_MAJORITY : CTL_REFUSED;
 }
@@ -436,6 +461,9 @@ int ctl_send(
         return CTL_REFUSED;
     }
     whole.socket = ctl_socket(line);
+    if (strcmp(request->route->method, "GET") != 0) {
+        whole.accept = line->values[CTL_OPTION_ACCEPT];
+    }
     if (line->values[CTL_OPTION_EDIT_SETTINGS] != nullptr && request->query == nullptr &&
         strcmp(request->route->method, "GET") != 0) {
         whole.query = "edit-settings=yes";

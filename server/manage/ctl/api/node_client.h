@@ -15,6 +15,7 @@ struct node_request {
     const struct ctl_request *route;     /* REQUEST(name) */
     const char *values[NODE_VALUES_MAX]; /* for the {placeholders} of its path; not encoded */
     const char *query;                   /* encoded, without the "?"; may be nullptr */
+    const char *accept;                  /* the kinds of harm that it waives, or nullptr */
     struct bytes body;                   /* empty: no body */
     const char *type;                    /* Content-Type of the body */
     const char *if_match;                /* an ETag, or nullptr */

@@ -133,6 +133,7 @@ static int revert(const struct ctl_line *line, struct bytes image)
     struct node_request request = {
         .socket = ctl_socket(line),
         .route = REQUEST(revert_to_snapshot),
+        .accept = line->values[CTL_OPTION_ACCEPT],
         .body = image,
         .type = "application/octet-stream",
     };

@@ -88,6 +88,7 @@ enum ctl_exit {
     X(DIR, "folder", 'd', "DIR", "directory of the CA (default ./pki)")                                   \
     X(DAYS, "days", 'D', "N", "how long the new certificate is valid")                                    \
     X(FORCE, "force", 'F', nullptr, "continue although something exists or is in use")                       \
+    X(ACCEPT, "accept", 0, "KINDS", "accept only these kinds of harm, like file-outdated")                   \
     X(IN_MEMORY, "in-memory", 0, nullptr, "accept a data directory that a reboot erases") \
     X(INTERFACE, "interface", 0, "NAME", "interface in the network to serve, on every node")              \
     X(NODES, "nodes", 0, "ADDRESSES", "addresses of 1, 3 or 5 hosts, separated by commas")             \

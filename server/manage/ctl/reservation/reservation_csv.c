@@ -57,6 +57,7 @@ static int send_file(struct csv_import *in, bool is_dry_run)
     const struct node_request request = { .socket = ctl_socket(in->line),
                                           .route = REQUEST(import_reservations),
                                           .query = query,
+                                          .accept = in->line->values[CTL_OPTION_ACCEPT],
                                           .body = in->file,
                                           .type = type,
                                           .if_match = is_pinned ? etag : nullptr,

@@ -120,6 +120,7 @@ static int post_chunk(struct import_run *run, const char *how)
         .socket = ctl_socket(run->line),
         .route = REQUEST(import_reservations),
         .query = query,
+        .accept = run->line->values[CTL_OPTION_ACCEPT],
         .type = "application/json",
         .file = run->path,
     };

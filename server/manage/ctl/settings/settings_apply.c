@@ -236,6 +236,7 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
         .socket = ctl_socket(line),
         .route = REQUEST(put_settings),
         .query = query,
+        .accept = line->values[CTL_OPTION_ACCEPT],
         .body = put->text,
         .type = "application/yaml",
         .if_match = format_etag(put->version, consent.etag),

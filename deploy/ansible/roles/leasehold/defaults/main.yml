@@ -12,8 +12,10 @@ leasehold_notify_secrets: {}
 # The settings: a file on the control node, which each run applies. With false, it only begins a new cluster.
 leasehold_settings: network.yaml
 leasehold_apply_settings: true
-# True: apply them even if the change is harmful. Give it for one run, with -e.
+# True: apply them and the reservations even if the change is harmful. Give it for one run, with -e.
 leasehold_force: false
+# The kinds of harm that need no force, with commas between. With file-outdated, the files overrule changes that were made elsewhere.
+leasehold_accept: ""
 # Reservations: a CSV file in UTF-8 on the control node, which each run imports. If it is empty, there is none.
 leasehold_reservations: ""
 # Which reservations are removed if that file lacks them: [network=physics], or [origin=command] for all outside the settings.

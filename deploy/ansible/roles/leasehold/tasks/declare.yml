@@ -5,6 +5,8 @@
   any_errors_fatal: true
   check_mode: false
   when: leasehold_apply_settings | bool or leasehold_reservations | length > 0
+  vars:
+    leasehold_both_take: "{{ (['--accept', leasehold_accept] if leasehold_accept else []) + (['--dry-run'] if ansible_check_mode else []) }}"
   block:
     - name: Wait for a quorum and the first settings
       ansible.builtin.command: leasehold status --json
@@ -40,7 +42,7 @@
     - name: Apply the settings
       ansible.builtin.command:
         argv: "{{ ['leasehold', 'settings', 'apply', leasehold_copies ~ '/network.yaml', '--json', '--comment', 'by Ansible',
-          '--force' if leasehold_force | bool else '--strict'] + (['--dry-run'] if ansible_check_mode else []) }}"
+          '--force' if leasehold_force | bool else '--strict'] + leasehold_both_take }}"
       register: leasehold_applied
       changed_when: leasehold_applied.rc == 0 and not (leasehold_applied.stdout | from_json).unchanged | default(false)
       when: leasehold_apply_settings | bool
@@ -48,7 +50,7 @@
     - name: Import the reservations
       ansible.builtin.command:
         argv: "{{ ['leasehold', 'reservation', 'import', leasehold_copies ~ '/reservations.csv', '--json', '--update']
-          + (['--prune', '--yes'] + where if leasehold_prune else []) + (['--dry-run'] if ansible_check_mode else []) }}"
+          + (['--prune', '--yes'] + where if leasehold_prune else []) + (['--force'] if leasehold_force | bool else []) + leasehold_both_take }}"
       register: leasehold_imported
       changed_when: counts.imported | default(0) + counts.changed | default(0) + counts.removed | default(0) > 0
       # A dry run cannot know the networks that the new settings would bring.
