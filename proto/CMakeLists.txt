@@ -37,6 +37,7 @@ add_library(codec STATIC
   command_codec.c
   command_table.c
   level.c
+  block_changes.c
   reservation_changes.c
   peer_codec.c
   peer_table.c

@@ -126,6 +126,9 @@ struct command {
     struct bytes import_file; /* with the author of an import: the name of its file, or empty */
     /* From FEATURE_TOKEN_CHECKED on: the hash of the cluster token that permits it, or empty. */
     struct bytes token;
+    /* From FEATURE_UNDO on: the numbers of the change that it continues, and of the one that it
+     * takes back; or 0 (storage/state/undo_record.h). */
+    uint64_t part_of, undoes;
 
     union {
 #define X(id, name, ...) struct name##_command name;
@@ -196,6 +199,7 @@ struct result {
      * item's. */
     struct item_outcomes items;
     struct instant bound_at; /* Bind6 DONE: each lifetime runs from here or later */
+    uint64_t change;         /* the number under which the cluster keeps its undo, or 0 */
 };
 
 /* Returns the outcome of item @i, or that of the command if it was refused as a whole. */

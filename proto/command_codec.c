@@ -22,13 +22,15 @@ enum {
 static bool is_long(enum command_kind kind)
 {
     return kind == COMMAND_PUT_SETTINGS || kind == COMMAND_PUT_RESERVATIONS ||
-           kind == COMMAND_ADD_RESERVATIONS || kind == COMMAND_CHANGE_SECRETS;
+           kind == COMMAND_ADD_RESERVATIONS || kind == COMMAND_CHANGE_SECRETS ||
+           kind == COMMAND_PUT_BLOCKS;
 }
 
 static bool has_valid_author(const struct command *c)
 {
     return c->author.n <= AUTHOR_MAX && c->import_file.n <= IMPORT_FILE_NAME_MAX &&
-           (c->token.n == 0 || c->token.n == CLUSTER_TOKEN_HASH_SIZE) &&
+           (c->token.n == 0 || c->token.n == CLUSTER_TOKEN_HASH_SIZE) && c->part_of <= INT64_MAX &&
+           c->undoes <= INT64_MAX &&
            (c->author.n > 0 || (c->n_imported == 0 && c->import_file.n == 0));
 }
 
@@ -67,6 +69,8 @@ static bool make_command(const struct command *c, struct encoding *m)
     m->command.import_file =
         (ProtobufCBinaryData){ c->import_file.n, (uint8_t *)(uintptr_t)c->import_file.at };
     m->command.token = (ProtobufCBinaryData){ c->token.n, (uint8_t *)(uintptr_t)c->token.at };
+    m->command.part_of = c->part_of;
+    m->command.undoes = c->undoes;
     m->command.body_case = (Leasehold__V1__Command__BodyCase)body->number;
     if (body->number != 0) { /* all members of the union share one address */
         m->command.bind = (void *)wire_new(&w, &body->message, &c->bind);
@@ -189,6 +193,8 @@ int command_decode(struct command_decoder *d, struct bytes encoded, struct comma
     c.n_imported = m->imported;
     c.import_file = bytes_of(m->import_file.data, m->import_file.len);
     c.token = bytes_of(m->token.data, m->token.len);
+    c.part_of = m->part_of;
+    c.undoes = m->undoes;
     c.kind = (enum command_kind)wire_which(command_bodies, COMMAND_BODIES, m->body_case);
     w.is_foreign = m->base.n_unknown_fields > 0;
     w.is_bad = c.kind == 0 || c.origin == 0 || c.boot_id == 0 || c.sequence == 0 ||

@@ -1,6 +1,7 @@
 #include "proto/command_table.h"
 
 #include "base/printable.h"
+#include "proto/block_changes.h"
 #include "proto/command.pb-c.h"
 #include "proto/level.h"
 #include "proto/peer.h"
@@ -68,6 +69,17 @@ static bool label_is_valid(const void *record)
 
     return (s->kind == BLOCK_CLIENT_ID || s->kind == BLOCK_HW_ADDRESS) &&
            block_subject_is_within_limits(s);
+}
+
+static bool put_blocks_is_valid(const void *record)
+{
+    struct bytes rest = ((const struct put_blocks_command *)record)->changes;
+    struct changed_block change;
+
+    while (changed_block_next(&rest, &change)) {
+        /* it checks each */
+    }
+    return rest.n == 0;
 }
 
 static bool add_token_is_valid(const void *record)

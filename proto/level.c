@@ -99,5 +99,8 @@ unsigned command_level(const struct command *c)
     if (c->token.n > 0 && level < LEVEL_OF_TOKEN_CHECKED) {
         level = LEVEL_OF_TOKEN_CHECKED;
     }
+    if ((c->part_of != 0 || c->undoes != 0) && level < LEVEL_OF_UNDO) {
+        level = LEVEL_OF_UNDO;
+    }
     return carried > level ? carried : level;
 }

@@ -124,6 +124,7 @@ add_library(store STATIC
   state/apply_operator.c
   state/apply_outdated.c
   state/row_changes.c
+  state/undo_record.c
   state/apply_prefix.c
   state/apply_wall.c
   state/audit.c

@@ -46,6 +46,8 @@ int event_store_put(struct db *db, const struct event_row *row)
         bind_no_lease(db, row->fields);
     }
     db_bind_optional(db, s, 21, row->author);
+    db_bind_count(db, s, 22, (int64_t)row->change);
+    db_bind_count(db, s, 23, row->is_further);
     return lease_store_run_with(db, s, 17, row->lease6);
 }
 
@@ -177,7 +179,11 @@ int event_store_count_changes(struct db *db, uint64_t through, uint64_t *ret_n)
 int event_store_forget_changes(struct db *db, uint64_t through)
 {
     db_bind_integer(db, STATEMENT_CHANGE_FORGET, 1, (int64_t)through);
-    return db_run(db, STATEMENT_CHANGE_FORGET);
+    db_bind_integer(db, STATEMENT_UNDO_FORGET, 1, (int64_t)through);
+
+    const int r = db_run(db, STATEMENT_CHANGE_FORGET);
+
+    return r == 0 ? db_run(db, STATEMENT_UNDO_FORGET) : r;
 }
 
 int event_store_put_hook(struct db *db, enum hook hook, uint64_t sequence)

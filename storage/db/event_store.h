@@ -37,6 +37,8 @@ struct event_row {
     const struct lease6 *lease6;
     struct bytes fields; /* key=value text of a cluster event */
     struct bytes author; /* of a change; else empty */
+    uint64_t change;     /* its number, if it can be undone (storage/state/undo_record.h); or 0 */
+    bool is_further;     /* it is not the first event of that change */
 };
 
 /* Inserts an event. Returns 0 or ERR_*. */
@@ -72,7 +74,8 @@ struct record_span {
 [[nodiscard]] int event_store_forget(
     struct db *db, enum record_kind kind, uint64_t first, uint64_t last);
 
-/* Count and delete the changes numbered up to @through. Return 0 or ERR_*. */
+/* Count and delete the changes numbered up to @through; a change whose first event goes loses its
+ * undo. Return 0 or ERR_*. */
 [[nodiscard]] int event_store_count_changes(struct db *db, uint64_t through, uint64_t *ret_n);
 [[nodiscard]] int event_store_forget_changes(struct db *db, uint64_t through);
 

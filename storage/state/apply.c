@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/own.h"
+#include "proto/block_changes.h"
 #include "storage/settings/packed.h"
 #include "storage/state/apply_event.h"
 #include "storage/state/audit.h"
@@ -15,6 +16,7 @@
 #include "storage/state/ready.h"
 #include "storage/state/replaced.h"
 #include "storage/state/row_changes.h"
+#include "storage/state/undo_record.h"
 
 /*
  * Applies Raft log entries to the replicated state.
@@ -46,6 +48,7 @@ static int record_settings(const struct apply_context *a, const struct put_setti
         (unsigned long long)p->version,
         log_sentence(p->author, author, sizeof author),
         log_sentence(p->comment, comment, sizeof comment));
+    undo_note_settings(a, p->version);
     return apply_record_change(a, "settings-changed", fields);
 }
 
@@ -327,6 +330,42 @@ int apply_put_reservations(const struct apply_context *a, struct result *result)
     return changes.n > 0 ? row_changes_apply(a, changes, result) : apply_items(a, result);
 }
 
+/* Applies all changes of a PutBlocks, or none. Each is applied and audited as a command of its
+ * own. */
+int apply_put_blocks(const struct apply_context *a, struct result *result)
+{
+    struct bytes rest = a->c->put_blocks.changes;
+    struct apply_context of_item = *a;
+    struct changed_block change;
+    struct command item;
+    int r = 0;
+
+    of_item.c = &item;
+    result->outcome = apply_try_blocks(a);
+    while (r == 0 && result->outcome == OUTCOME_DONE && changed_block_next(&rest, &change)) {
+        item = changed_block_command(&change, a->c->author);
+        item.origin = a->c->origin;
+        item.author = a->c->author;
+        item.undoes = a->c->undoes;
+        r = apply_audited(&of_item, dispatch, result);
+    }
+    return r;
+}
+
+/* Applies a command, and stores what takes it back. */
+static int apply_with_undo(const struct apply_context *a, struct result *result)
+{
+    struct apply_context recorded = *a;
+    struct undo_record undo;
+
+    recorded.undo = &undo;
+    undo_begin(&recorded);
+
+    const int r = apply_audited(&recorded, dispatch, result);
+
+    return r == 0 ? undo_end(&recorded, result) : r;
+}
+
 /* Applies a command, unless the feature level or its API token forbids it. If @is_first is false,
  * the command is a duplicate, and only its result is reconstructed. */
 static int apply_admitted(const struct apply_context *a, bool is_first, struct result *result)
@@ -344,7 +383,7 @@ static int apply_admitted(const struct apply_context *a, bool is_first, struct r
         return 0;
     }
 
-    const int r = apply_audited(a, dispatch, result);
+    const int r = undo_is_kept(a) ? apply_with_undo(a, result) : apply_audited(a, dispatch, result);
 
     return r == 0 ? listed_follow_watched(a) : r;
 }

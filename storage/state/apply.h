@@ -12,7 +12,8 @@ struct apply_context {
     const struct command *c;
     uint64_t index;
     struct instant now;
-    unsigned level; /* feature level at this index */
+    unsigned level;           /* feature level at this index */
+    struct undo_record *undo; /* nullptr unless the cluster keeps the undo of this command */
 };
 
 /* One function per kind of command: apply_bind() and so on, in apply*.c. Each sets the outcome in
@@ -82,6 +83,9 @@ bool apply_record_is_late(
 /* Sets the outcome that the PutReservations of @a will have, and leaves the state as it was.
  * Returns 0 or ERR_NOMEM. */
 [[nodiscard]] int apply_try_reservations(const struct apply_context *a, struct result *result);
+
+/* Returns the outcome that the PutBlocks of @a will have. */
+enum outcome apply_try_blocks(const struct apply_context *a);
 
 /* Returns true if a reservation that an operator added conflicts with the new settings @fresh. */
 bool apply_has_conflict(const struct apply_context *a, const struct network_map *fresh);

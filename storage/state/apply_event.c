@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "storage/state/naming.h"
+#include "storage/state/undo_record.h"
 
 /*
  * The events of a lease are recorded in the same transaction as its change. Apply numbers them, so
@@ -70,16 +71,21 @@ int apply_lease_as(
 static int record(
     const struct apply_context *a, const char *kind, const char *fields, struct bytes author)
 {
+    struct event_row row = {
+        .at = a->now,
+        .kind = bytes_of_text(kind),
+        .node = a->c->origin,
+        .fields = bytes_of_text(fields),
+        .author = author,
+    };
+
+    if (author.n > 0 && a->undo != nullptr) {
+        row.change = a->undo->change;
+        row.is_further = a->undo->has_event;
+        a->undo->has_event = true;
+    }
     deferral_note_change(&a->s->deferral); /* a renewal may cause an event too */
-    return state_put_event(
-        a->s,
-        &(struct event_row){
-            .at = a->now,
-            .kind = bytes_of_text(kind),
-            .node = a->c->origin,
-            .fields = bytes_of_text(fields),
-            .author = author,
-        });
+    return state_put_event(a->s, &row);
 }
 
 int apply_record_event(const struct apply_context *a, const char *kind, const char *fields)

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "proto/block_changes.h"
 #include "storage/lease/hold.h"
 #include "storage/lease/import_rules.h"
 #include "storage/lease/transition.h"
@@ -11,6 +12,7 @@
 #include "storage/state/naming.h"
 #include "storage/state/replaced.h"
 #include "storage/state/row_changes.h"
+#include "storage/state/undo_record.h"
 #include "storage/store6.h"
 
 /*
@@ -47,8 +49,12 @@ static int put_and_follow(
     const struct operator_reservation *row,
     const struct replaced *hosts)
 {
-    const int r = state_put_reservation(a->s, row);
+    int r = undo_note_reservation(a, find_reservation(a, row->id), row);
 
+    if (r != 0) {
+        return r;
+    }
+    r = state_put_reservation(a->s, row);
     return r == 0 ? replaced_follow(a, hosts) : r;
 }
 
@@ -258,6 +264,10 @@ int apply_delete_reservation(const struct apply_context *a, struct result *resul
         return 0;
     }
     result->outcome = OUTCOME_DONE;
+    r = undo_note_reservation(a, old, nullptr);
+    if (r != 0) {
+        return r;
+    }
     r = state_delete_reservation(a->s, d->id);
     return r == 0 ? naming_follow_reservation(a, &name, &(struct owned_name){ .n = 0 }) : r;
 }
@@ -291,7 +301,10 @@ int apply_block(const struct apply_context *a, struct result *result)
         return 0;
     }
     result->outcome = OUTCOME_DONE;
-    return state_put_block(a->s, &b);
+
+    const int r = undo_note_block(a, false, find_block(a, &c->subject), &b);
+
+    return r == 0 ? state_put_block(a->s, &b) : r;
 }
 
 int apply_unblock(const struct apply_context *a, struct result *result)
@@ -307,7 +320,10 @@ int apply_unblock(const struct apply_context *a, struct result *result)
         return 0;
     }
     result->outcome = OUTCOME_DONE;
-    return state_delete_block(a->s, &a->c->unblock.subject);
+
+    const int r = undo_note_block(a, false, old, nullptr);
+
+    return r == 0 ? state_delete_block(a->s, &a->c->unblock.subject) : r;
 }
 
 int apply_label(const struct apply_context *a, struct result *result)
@@ -331,7 +347,36 @@ int apply_label(const struct apply_context *a, struct result *result)
         return 0;
     }
     result->outcome = OUTCOME_DONE;
-    return state_put_label(a->s, &label);
+
+    const int r = undo_note_block(a, true, old, c->text.n == 0 ? nullptr : &label);
+
+    return r == 0 ? state_put_label(a->s, &label) : r;
+}
+
+static const struct block_table *table_of(const struct apply_context *a, bool is_label)
+{
+    return is_label ? a->s->labels : network_map_blocks(a->s->map);
+}
+
+enum outcome apply_try_blocks(const struct apply_context *a)
+{
+    unsigned n_blocks = block_table_count(table_of(a, false));
+    unsigned n_labels = block_table_count(table_of(a, true));
+    struct changed_block c;
+
+    for (struct bytes rest = a->c->put_blocks.changes; changed_block_next(&rest, &c);) {
+        const struct block *old = block_table_find(table_of(a, c.is_label), &c.subject);
+        unsigned *n = c.is_label ? &n_labels : &n_blocks;
+
+        if (is_other_version(old, c.expected_version)) {
+            return OUTCOME_STALE;
+        }
+        if (old == nullptr && (c.removes || *n >= BLOCKS_MAX)) {
+            return c.removes ? OUTCOME_UNKNOWN : OUTCOME_INVALID;
+        }
+        *n = c.removes ? *n - 1 : *n + (old == nullptr);
+    }
+    return OUTCOME_DONE;
 }
 
 /* Applies one state transition of a revocation. */
@@ -683,6 +728,20 @@ static bool is_labelled(const struct apply_context *a, const struct label_comman
     return label == nullptr ? c->text.n == 0 : bytes_equal(label->comment, c->text);
 }
 
+static bool are_blocks_stored(const struct apply_context *a, struct bytes changes)
+{
+    struct changed_block c;
+
+    while (changed_block_next(&changes, &c)) {
+        const struct block *row = block_table_find(table_of(a, c.is_label), &c.subject);
+
+        if (c.removes ? row != nullptr : row == nullptr || !bytes_equal(row->comment, c.comment)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool has_taken_name(const struct apply_context *a, const struct take_name_command *c)
 {
     const struct packed_label label = naming_label(a->s, ip_of_bytes(c->address));
@@ -705,6 +764,7 @@ bool apply_is_in_force(const struct apply_context *a)
            (kind == COMMAND_BLOCK && is_blocked(a, &c->block)) ||
            (kind == COMMAND_UNBLOCK && find_block(a, &c->unblock.subject) == nullptr) ||
            (kind == COMMAND_LABEL && is_labelled(a, &c->label)) ||
+           (kind == COMMAND_PUT_BLOCKS && are_blocks_stored(a, c->put_blocks.changes)) ||
            (kind == COMMAND_TAKE_NAME && has_taken_name(a, &c->take_name)) ||
            (kind == COMMAND_REVOKE_LEASE && is_revoked(a, &c->revoke_lease)) ||
            (kind == COMMAND_IMPORT_LEASE && is_imported(a, &c->import_lease)) ||

@@ -184,10 +184,13 @@ void audit_add_reservation(
         const char *quote = a->write == write_text ? "\"" : "";
 
         write_attribute(a, row, value);
-        write_attribute(a, former == nullptr ? row : former, old);
         if (value[0] != '\0') {
             strbuf_printf(out, " %s=%s%s%s", a->key, quote, value, quote);
         }
+        if (former == nullptr) {
+            continue;
+        }
+        write_attribute(a, former, old);
         if (strcmp(value, old) != 0) {
             quote = old[0] == '\0' ? "\"" : quote;
             strbuf_printf(out, " former-%s=%s%s%s", a->key, quote, old, quote);

@@ -20,11 +20,12 @@ static const struct image_table large[] = {
     TABLE(4, LEASE, INSERT, LEASE_LATER),
     TABLE(5, HISTORY, PUT, LEASE6_COLUMNS + 3),
     TABLE(8, VERSION, PUT, 2),
-    TABLE(9, EVENT, PUT, 1 + LEASE6_COLUMNS + 1),
+    TABLE(9, EVENT, PUT, 1 + LEASE6_COLUMNS + 3),
     TABLE(10, HOOK, PUT, 0),
     TABLE(17, EVENT_DIGEST, PUT, 0),
     TABLE(31, SINCE, PUT, 0),
     TABLE(32, GAP, PUT, 0),
+    TABLE(35, UNDO, PUT, 0),
 #undef TABLE
 };
 
@@ -64,7 +65,7 @@ bool image_table_is_history(const struct image_table *t)
     const enum db_statement q = t->of.select;
 
     return q == STATEMENT_HISTORY_SELECT || q == STATEMENT_SINCE_SELECT ||
-           q == STATEMENT_GAP_SELECT || q == STATEMENT_EVENT_SELECT;
+           q == STATEMENT_GAP_SELECT || q == STATEMENT_EVENT_SELECT || q == STATEMENT_UNDO_SELECT;
 }
 
 static bool has_one_row(const struct image_table *t)

@@ -142,7 +142,7 @@ int backup_secrets_note_missing(struct store *s, struct bytes image)
 
     const struct command c = { .author = bytes_of_text("restore") };
     const struct apply_context a = {
-        s, &c, s->meta.applied_index, s->meta.cluster_time, store_level(s)
+        s, &c, s->meta.applied_index, s->meta.cluster_time, store_level(s), nullptr
     };
     const struct secret_change change = {
         .kind = bytes_of_text(MISSING_KIND),

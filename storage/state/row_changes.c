@@ -7,6 +7,7 @@
 #include "proto/reservation_changes.h"
 #include "storage/state/audit.h"
 #include "storage/state/naming.h"
+#include "storage/state/undo_record.h"
 #include "storage/store6.h"
 
 /*
@@ -149,11 +150,27 @@ static int save_former(struct row_changes *c, const struct apply_context *a, uns
     return r == 0 ? replaced_watch_row(a, &c->former[i], &c->hosts) : r;
 }
 
+static int note_for_undo(const struct row_changes *c, const struct apply_context *a, unsigned i)
+{
+    const struct operator_reservation *former = or_null(&c->former[i]),
+                                      *next = or_null(&c->rows[i]);
+
+    if (i < c->batch.n) {
+        return undo_note_reservation(a, former, next);
+    }
+    undo_count_reservation(a, former, next);
+    return 0;
+}
+
 int row_changes_take_out(struct row_changes *c, const struct apply_context *a)
 {
     for (unsigned i = 0; i < c->n; i++) {
         int r = c->rows[i].version != 0 ? save_former(c, a, i) : 0;
 
+        if (r != 0) {
+            return r;
+        }
+        r = note_for_undo(c, a, i);
         if (r != 0) {
             return r;
         }

@@ -154,6 +154,7 @@ system_test(one_message TIMEOUT 400)
 system_test(two_nodes TIMEOUT 400)
 system_test(unblock)
 system_test(undo TIMEOUT 400)
+system_test(undo_large)
 system_test(select)
 system_test(help_desk)
 system_test(client_block)
@@ -162,7 +163,7 @@ system_test(unused_addresses)
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
   system.dashboard_names system.dashboard_static system.dashboard_reserved system.accounts_browser system.prefix_sources
   system.jobs system.one_message system.dashboard_words system.spreadsheet system.dashboard_edits system.undo
-  system.dashboard_says
+  system.dashboard_says system.undo_large
   system.reach
   PROPERTIES RESOURCE_LOCK browser1 COST 800)
 set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit

@@ -197,7 +197,7 @@ def test_an_operator_is_told_and_a_file_gets_a_word(lab, page):
     assert not page.named("Remove") and not page.named("No longer static")
 
 
-def test_removed_reservations_are_put_back_from_activity(lab, page):
+def test_removed_reservations_are_put_back_by_the_undo_in_activity(lab, page):
     for words in (
             {"address": "192.168.77.20", "hw-address": NAS, "hostname": "nas", "comment": 'Склад "А" \\x41 = `1`',
              "address6": ["::20", "::21"], "tags": ["a", "b"], "classes": ["staff"], "next-server": "192.168.77.3",
@@ -216,8 +216,8 @@ def test_removed_reservations_are_put_back_from_activity(lab, page):
     page.looks_right("put-back")
     assert not page.driver.find_elements("css selector", f"a[href='#machine/{NAS}']")
     for _ in before:
-        page.click("Put back")
-        page.sees("The reservation is back.")
+        page.click("Undo")
+        page.sees("Undone.")
         page.go("activity")
     assert stored(lab) == before
 

@@ -153,8 +153,9 @@ def read_the_history(owner):
     owner.sees("user admin blocked Камера: ворота.", "user admin changed 12 reservations.")
     owner.misses(GATE, PHONES[0], "Аппарат 12")
     owner.looks_right("activity-import")
-    owner.on(".events summary", lambda burst: burst.click())
-    owner.sees("for Аппарат 12: comment from", "removed the reservation of 192.168.30.11 for Аппарат 11.")
+    owner.sees("removed the reservation of 192.168.30.11 for Аппарат 11.")
+    owner.click("user admin changed 12 reservations.")
+    owner.sees("for Аппарат 12: comment from")
 
 
 def serve_a_new_camera(owner, first, cable, lab):

@@ -97,6 +97,7 @@ add_library(admin STATIC
   common/missing_secrets.c
   common/node_hosts.c
   common/node_hosts_collect.c
+  common/parts.c
   common/permit.c
   common/permit_lists.c
   common/phrase.c
@@ -107,6 +108,7 @@ add_library(admin STATIC
   drift/outdated.c
   drift/yaml_lines.c
   events/activity.c
+  events/change_entries.c
   events/event_query.c
   events/event_stream.c
   events/history.c
@@ -234,6 +236,7 @@ add_library(admin STATIC
   revert/routes.c
   revert/show.c
   revert/undo.c
+  revert/undo_plan.c
   revert/undo_settings.c
   setup/code.c
   setup/stage.c

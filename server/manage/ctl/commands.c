@@ -290,12 +290,12 @@ const struct ctl_command ctl_commands[] = {
     },
     {
         .name = "undo",
-        .arguments = "FILE",
+        .arguments = "CHANGE",
         .request = REQUEST(undo),
         .text = "take back a change of reservations, blocks, labels or settings",
-        .more = "FILE has what the change has printed with --json; - is the standard input. The "
-                "node refuses if somebody has changed the same things since. Former settings that "
-                "would now be harmful need --force.",
+        .more = "CHANGE is a number that `leasehold events --audit` shows for it, or a file with what "
+                "it has printed with --json; - is the standard input. The node refuses if somebody "
+                "has changed the same things since. An undo that is harmful needs --force.",
         .options = OPTIONS(API, OPT(JSON), OPT(FORCE), OPT(ACCEPT)),
         .run = ctl_undo,
     },

@@ -41,7 +41,7 @@ const char *const ctl_examples[] = {
     "reservation remove --where network=lab --where tag=old",
     "block add --hw-address 02:00:00:00:00:01 --comment lost",
     "block remove --hw-address 02:00:00:00:00:01",
-    "undo done.json",
+    "undo 1742",
     "names list",
     "lists",
     "names take anna 192.168.1.10",

@@ -61,7 +61,8 @@ const hitsOf = ({ selected, sample }) => h("ul", { class: "plain-list first" },
  * @param {boolean} isAgain the list has changed since it was shown
  */
 async function review(one, filter, isAgain = false) {
-  const path = `machines:${one.route}?${new URLSearchParams(filter)}`;
+  const path = `machines:${one.route}?${new URLSearchParams(filter)}`
+    + (one.isFinal ? "" : "&in-parts=yes");
   const body = one.promise ? { force: true } : undefined;
   // Whether to outdate a file of the settings, or to leave a queue behind, is asked
   // when the change is made.
@@ -76,7 +77,9 @@ async function review(one, filter, isAgain = false) {
     isGrave: true,
     says: [isAgain && "The list has changed meanwhile, so nothing was done. It now has these:",
       hitsOf(plan), ...plan.effect?.map(sentence) ?? [one.purpose],
-      one.isFinal && "This cannot be undone."],
+      one.isFinal && "This cannot be undone.",
+      plan.parts > 1 && `This takes ${count(plan.parts)} steps. If one fails, the Undo in Activity `
+        + "takes back those before it."],
     fields: [one.promise && field(one.promise, { name: "sure", type: "checkbox", required: true })],
     act: mindingFile(async () => {
       try {

@@ -70,7 +70,11 @@ async function askToChange(r, m) {
       const { told, undo } = doneWith("The reservation is changed.", done);
       const hasLeft = !m.seen_at || IDENTIFIERS.some((key) => `${words[key]}` !== `${before[key]}`);
       if (hasLeft) keep(to("machine", done.id));
-      return { told, undo: undo && (async () => { await undo(); if (hasLeft && where().rest[0] === done.id) keep(page); }) };
+      return { told, undo: undo && (async () => {
+        const result = await undo();
+        if (result.told && hasLeft && where().rest[0] === done.id) keep(page);
+        return result;
+      }) };
     }) });
   gone.hidden = true;
   gone.closest("form").addEventListener("input", ({ target }) => {

@@ -7,6 +7,7 @@ import { askAboutHarms } from "./harms.js";
 import { ASKS, propose } from "./tell.js";
 import { verbatim } from "./verbatim.js";
 
+const PATIENCE_MS = 120000; // for the largest change on a router
 let mayOutdateFile = false; // the answers for the present action
 let acceptsHarm = false;
 
@@ -24,12 +25,12 @@ export const onlyAdmin = (verb) => may("operate") && !may("admin")
 
 /** @type {(method: string, path: string, body?: object, headers?: object) => Promise<any>} */
 export const sendEdit = (method, path, body, headers) => {
-  const mayHarm = /^(reservations|machines:unreserve)/.test(path)
+  const mayHarm = /^(reservations|machines:unreserve|undo)/.test(path)
     || (method === "PUT" && path.startsWith("blocks/"));
   const flags = [mayOutdateFile && "edit-settings=yes", acceptsHarm && mayHarm && "force=yes"]
     .filter(Boolean).join("&");
   const query = flags && `${path.includes("?") ? "&" : "?"}${flags}`;
-  return ask(`/v1/${path}${query}`, { method, body, headers });
+  return ask(`/v1/${path}${query}`, { method, body, headers, patienceMs: PATIENCE_MS });
 };
 
 /**

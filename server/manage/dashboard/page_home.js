@@ -64,7 +64,7 @@ export function render([cards, summary, recent, waiting]) {
       h("section", {}, label("Who answers"), whoAnswers(status, NETWORKS), tips.length > 0 && h("div", { class: "tips" }, tips)),
       h("section", {}, label(cards?.length < status.service.length ? "The fullest networks" : "Addresses"), cards ? networkCards(cards) : missing()),
       events?.length !== 0 && h("section", {}, h("h2", { class: "label" }, link("Recent activity", "activity")),
-        events ? eventsList(events, ago, recent, EVENTS) : missing()),
+        events ? eventsList(events.slice(0, EVENTS), ago, recent.activity) : missing()),
       summary?.fresh.total > 0 && h("section", {}, newToday(summary.fresh))),
   ] };
 }

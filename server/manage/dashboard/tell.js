@@ -18,15 +18,16 @@ export function close() {
 const openPage = () => [where().name, ...where().rest].join("/");
 addEventListener("hashchange", () => staysOn !== null && staysOn !== openPage() && close());
 
+export function takeBack(undo) {
+  close();
+  act(async () => (await undo() === ASKS ? null : { told: "Undone." }), "This cannot be undone: ");
+}
+
 // Shows a message for a while. One with Undo or a failure stays until it is replaced or closed, or
 // its page is left.
 export function tell(words, undo = null, stays = undo) {
-  const takeBack = () => {
-    close();
-    act(async () => (await undo() === ASKS ? null : { told: "Undone." }), "This cannot be undone: ");
-  };
   draw(at("told"), h("div", { class: "told" }, h("span", {}, words),
-    undo && h("button", { id: "undo", class: "button plain", title: "Ctrl-Z", "aria-keyshortcuts": "Control+Z", onclick: takeBack }, "Undo"),
+    undo && h("button", { id: "undo", class: "button plain", title: "Ctrl-Z", "aria-keyshortcuts": "Control+Z", onclick: () => takeBack(undo) }, "Undo"),
     button("Close", close, "plain")));
   clearTimeout(timer);
   staysOn = stays ? openPage() : null;

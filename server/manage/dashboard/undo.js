@@ -1,25 +1,48 @@
-// Tells what the node has answered to a change, and sends back its Undo. The node works out what
-// that is, and refuses it if somebody has changed the same things since.
+// Tells what the node has answered to a change, and asks for its Undo. The cluster keeps what that
+// puts back, and refuses it if somebody has changed the same things since.
 
-import { ask } from "./ask.js";
+import { ask, mayChange, mayChangeIn, mayChangeSome } from "./ask.js";
+import { button, h } from "./dom.js";
+import { mindingFile, sendEdit } from "./in_settings.js";
+import { takeBack } from "./tell.js";
 import { prose, sentence } from "./words.js";
-
-const PATIENCE_MS = 120000; // for the largest import on a router
 
 /**
  * The answer to a change.
  * @typedef {{undo?: object[], note?: string}} Done
  */
 
+/** @param {Done[]} answers */
+const stepsOf = (answers) => answers.flatMap((done) => done.undo ?? []);
+
 /**
  * Returns a function that takes back these changes, or null if they have changed nothing.
  * @param {Done[]} answers the oldest first
- * @returns {?(() => Promise<Done>)}
+ * @returns {?(() => Promise<symbol | object>)}
  */
 function undoOf(answers) {
-  const undo = answers.flatMap((done) => done.undo ?? []);
-  const how = { method: "POST", body: { undo }, patienceMs: PATIENCE_MS };
-  return undo.length > 0 ? () => ask("/v1/undo", how) : null;
+  const undo = stepsOf(answers);
+  const send = () => sendEdit("POST", "undo", { undo }).then(() => ({ told: "Undone." }));
+  return undo.length > 0 ? mindingFile(send) : null;
+}
+
+/**
+ * An entry of GET /v1/activity.
+ * @typedef {{change?: number, undone?: boolean, undo_role?: string, summary?: boolean,
+ *   network: ?string}} Entry
+ */
+
+/**
+ * Returns the Undo of a row of Activity, if this person may use it.
+ * @param {Entry} entry
+ */
+export function undoButton({ change, undone, undo_role: role, summary, network }) {
+  if (undone) return h("small", {}, "Undone");
+  // Whether a change of many rows stays within a role's networks, only the node knows.
+  const isOwn = role === "operate" && (summary ? mayChangeSome() : mayChangeIn(network));
+  return Boolean(role) && (isOwn || mayChange(role))
+    && Object.assign(button("Undo", () => takeBack(undoOf([{ undo: [{ change }] }])), "plain"),
+      { title: `Change ${change}` });
 }
 
 /**
@@ -47,7 +70,8 @@ export async function changeEach(items, change) {
       answers.push(await change(item));
     }
   } catch (error) {
-    await undoOf(answers)?.();
+    const undo = stepsOf(answers);
+    if (undo.length > 0) await ask("/v1/undo?force=yes", { method: "POST", body: { undo } });
     throw error;
   }
   return answers;

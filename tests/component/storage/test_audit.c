@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/block_changes.h"
 #include "proto/settings_codec.h"
 #include "storage/state/recluster.h"
 #include "storage/state/state.h"
@@ -398,6 +399,78 @@ TEST(the_settings_say_how_long_changes_are_kept_and_their_number_is_no_limit)
     now.ms += 35000;
     prune();
     assert_string_equal(query("SELECT sequence FROM events WHERE author = 'ops'"), "7;9");
+}
+
+/* Returns a PutBlocks that blocks the addresses 1 to @n. The last must have @version. */
+static struct command put_blocks(uint8_t n, uint64_t version)
+{
+    static uint8_t buffer[UINT8_MAX * 128];
+    struct writer out = writer_of(buffer, sizeof buffer);
+
+    for (unsigned i = 1; i <= n; i++) {
+        const uint8_t address[] = { 10, 1, 0, (uint8_t)i };
+
+        changed_block_write(
+            &out,
+            &(struct changed_block){
+                .subject = { BLOCK_ADDRESS, bytes_of(address, sizeof address) },
+                .comment = bytes_of_text(HASH HASH HASH),
+                .expected_version = i == n ? version : 0
+        });
+    }
+    return (struct command){ .kind = COMMAND_PUT_BLOCKS, .put_blocks = { writer_done(&out) } };
+}
+
+TEST(several_blocks_change_as_a_whole_or_not_at_all)
+{
+    static const char all[] = "SELECT (SELECT count(*) FROM block), (SELECT count(*) FROM undo), "
+                              "count(*) FROM event WHERE author IS NOT NULL";
+
+    begin(LEVEL_HIGHEST);
+    assert_int_equal(apply_as("ops", put_blocks(3, 1)), OUTCOME_STALE);
+    assert_string_equal(query(all), "0|0|0");
+    assert_int_equal(apply_as("ops", put_blocks(3, UINT64_MAX)), OUTCOME_DONE);
+    assert_string_equal(query(all), "3|1|3");
+}
+
+TEST(below_its_level_the_cluster_keeps_no_undo)
+{
+    struct command part = label("b");
+
+    begin(LEVEL_OF_UNDO - 1);
+    part.part_of = 1;
+    assert_int_equal(apply_as("ops", label("a")), OUTCOME_DONE);
+    assert_int_equal(apply_as("ops", part), OUTCOME_UNSUPPORTED);
+    assert_int_equal(apply_as("ops", put_blocks(1, 0)), OUTCOME_UNSUPPORTED);
+    assert_string_equal(
+        query("SELECT (SELECT count(*) FROM undo), count(change) FROM event"), "0|0");
+}
+
+TEST(the_parts_of_a_change_have_one_undo_which_lasts_as_long_as_its_first_event)
+{
+    static const char kept[] =
+        "SELECT change, count(*), sum(n_blocked), sum(n_labelled) FROM undo GROUP BY change";
+    struct command part = label("a");
+
+    begin(LEVEL_HIGHEST);
+    apply_settings(2, (struct record_settings){ .change_age = { 60 } });
+    assert_int_equal(apply_as("ops", put_blocks(200, 0)), OUTCOME_DONE); /* events 3 to 202 */
+    assert_int_equal(apply_as("ops", put_blocks(200, 0)), OUTCOME_DONE);
+    now.ms += 50000;
+    part.part_of = 203;
+    assert_int_equal(apply_as("ops", part), OUTCOME_DONE);
+    assert_int_equal(apply_as("ops", label("b")), OUTCOME_DONE);
+    prune();
+    assert_string_equal(query(kept), "3|1|200|0;203|3|200|1;404|1|0|1");
+    assert_string_equal(sql_text(file_in(dir, "copy.db"), kept), "3|1|200|0;203|3|200|1;404|1|0|1");
+    assert_string_equal(
+        sql_text(
+            file_in(dir, "copy.db"),
+            "SELECT sequence FROM event WHERE change IS NOT NULL AND is_further IS NULL"),
+        "3;203;404");
+    now.ms += 20000;
+    prune();
+    assert_string_equal(query(kept), "404|1|0|1");
 }
 
 TEST(the_oldest_changes_go_when_there_are_too_many)

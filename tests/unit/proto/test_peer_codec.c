@@ -254,7 +254,8 @@ TEST(every_field_of_a_result_arrives)
             { 3000 },
             label_pack(bytes_of_text("anna-2")),
             { 2, { 0x0d000300, 7 } },
-            { 900 } } },
+            { 900 },
+            1742 } },
     };
     const struct peer_message in = {
         .kind = PEER_RESULTS, .results = { 9, 1, results, true }
@@ -276,6 +277,7 @@ TEST(every_field_of_a_result_arrives)
     assert_int_equal(result_of_item(&out.results.results[0].result, 3), OUTCOME_LIMITED);
     assert_int_equal(result_of_item(&out.results.results[0].result, 4), OUTCOME_STALE);
     assert_int_equal(out.results.results[0].result.bound_at.ms, 900);
+    assert_int_equal(out.results.results[0].result.change, 1742);
 }
 
 TEST(every_field_of_an_append_arrives)

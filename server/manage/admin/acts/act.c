@@ -6,11 +6,12 @@
 #include "base/array.h"
 #include "base/hash.h"
 #include "server/manage/admin/acts/shown.h"
-#include "server/manage/admin/common/undo.h"
+#include "server/manage/admin/common/parts.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 
 constexpr int SAMPLE_ROWS = 20;
+constexpr int ALWAYS_WHOLE = 1000; /* removing so many rows at once delays no client for long */
 
 static const char *copy_text(struct arena *arena, const char *text)
 {
@@ -124,80 +125,73 @@ static json_t *sample_of(const struct act *act)
 
 /* --- the changes --- */
 
-static unsigned size_of_batch(const struct act *act, size_t first)
+static json_t *run_part(const void *data, struct part *part)
 {
-    const bool is_in_settings = act->rows[first].is_in_settings;
-    unsigned n = 1;
+    const struct act *act = data;
 
-    while (first + n < act->n && act->rows[first + n].is_in_settings == is_in_settings &&
-           (is_in_settings || n < ACT_BATCH)) {
-        n++;
+    if (part->n == 0) {
+        return json_object();
     }
-    return n;
+
+    struct act_batch batch = { .rows = act->rows + part->first,
+                               .n = part->n,
+                               .is_trial = part->is_trial,
+                               .is_prompt = !part->is_last,
+                               .n_changed = part->n };
+    json_t *done = act->run(act, &batch);
+
+    part->n_changed = batch.n_changed;
+    return done;
 }
 
-/* Adds the response @part of a batch, which has changed @n rows, to @result. */
-static void add_part(json_t *result, json_t *part, unsigned n)
+/* Returns false, with the answer filled in, if the rows need parts that the caller has not
+ * allowed. */
+static bool plan_parts(const struct act *act, struct parts *ret_parts)
 {
-    static const char *const members[] = {
-        "index", "applied_at", "lagging", "revoked", "settings_version", "settings_file", "note",
-    };
+    bool is_allowed = act->whole_max == 0;
 
-    for (unsigned i = 0; n > 0 && i < ARRAY_LENGTH(members); i++) {
-        json_t *value = json_object_get(part, members[i]);
-
-        if (value != nullptr) {
-            (void)json_object_set(result, members[i], value);
-        }
+    if (!is_allowed && !handler_read_flag(act->request, act->answer, "in-parts", &is_allowed)) {
+        return false;
     }
-    undo_add(result, part);
-    (void)json_object_set_new(
-        result, "changed", json_integer(member_number(result, "changed") + n));
-}
+    if (!is_allowed && act->n > act->whole_max) {
+        http_problemf(
+            act->answer,
+            MHD_HTTP_BAD_REQUEST,
+            "nothing is changed: the selection has %zu rows, and this node removes %u as a whole; "
+            "add in-parts=yes to remove them in several steps",
+            act->n,
+            act->whole_max);
+        return false;
+    }
 
-/* Runs all batches; as a trial if @result is nullptr. Returns false with the answer filled in. */
-static bool run_all(const struct act *act, json_t *result)
-{
-    for (size_t first = 0; first < act->n;) {
-        struct act_batch batch = { .rows = act->rows + first, .is_trial = result == nullptr };
+    const bool is_whole = act->whole_max != 0 && (!is_allowed || act->n <= ALWAYS_WHOLE);
 
-        batch.n_changed = batch.n = size_of_batch(act, first);
-        first += batch.n;
-        batch.is_prompt = first < act->n;
-
-        json_t *part = act->run(act, &batch);
-
-        if (part == nullptr) {
-            return false;
-        }
-        if (result != nullptr) {
-            add_part(result, part, batch.n_changed);
-        }
-        json_decref(part);
+    *ret_parts = (struct parts){ .answer = act->answer,
+                                 .run = run_part,
+                                 .data = act,
+                                 .n = act->n,
+                                 .size = is_whole ? act->n : ACT_BATCH };
+    FOREACH(r, act->rows, act->n) {
+        ret_parts->n_together += r->is_in_settings;
     }
     return true;
 }
 
-/* Adds to the error in the answer how far the act has come, and how to take that back. */
-static void explain_stop(const struct act *act, json_t *result)
+/* Makes the changes, and adds what came of them to @result. Returns false with the answer filled
+ * in. */
+static bool change(const struct parts *parts, json_t *result)
 {
-    json_t *problem = act->answer->json;
+    static const char *const members[] = {
+        "changed",          "index",         "applied_at", "lagging", "revoked",
+        "settings_version", "settings_file", "note",       "undo",
+    };
+    json_t *done = parts_run(parts);
 
-    if (problem == nullptr) {
-        http_problem(act->answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory", nullptr);
-        problem = act->answer->json;
+    for (unsigned i = 0; member_number(done, "changed") > 0 && i < ARRAY_LENGTH(members); i++) {
+        (void)json_object_set(result, members[i], json_object_get(done, members[i]));
     }
-    undo_add(result, problem);
-    (void)json_object_set_new(
-        problem,
-        "detail",
-        json_sprintf(
-            "%lld of %zu are done, and the same request does the rest; %s",
-            member_number(result, "changed"),
-            act->n,
-            member_text(problem, "detail")));
-    (void)json_object_set(problem, "changed", json_object_get(result, "changed"));
-    (void)json_object_set(problem, "undo", json_object_get(result, "undo"));
+    json_decref(done);
+    return done != nullptr;
 }
 
 /* Returns false, with the answer filled in, unless the caller can have meant these rows. */
@@ -233,9 +227,11 @@ static bool is_meant(struct act *act, bool is_dry_run)
 static void answer_sorted(struct act *act)
 {
     bool is_dry_run = false;
+    struct parts parts;
 
     if (!handler_read_flag(act->request, act->answer, "dry-run", &is_dry_run) ||
-        !is_meant(act, is_dry_run) || !run_all(act, nullptr)) {
+        !is_meant(act, is_dry_run) || !plan_parts(act, &parts) ||
+        (is_dry_run && !parts_try(&parts))) {
         return;
     }
     if (is_dry_run && act->spares_newer) {
@@ -246,15 +242,15 @@ static void answer_sorted(struct act *act)
         J_BOOL("dry_run", is_dry_run),
         J_INT("selected", act->n),
         J_INT("changed", 0),
+        J_VALUE_IF(
+            "parts", act->whole_max == 0 ? nullptr : json_integer((json_int_t)parts_count(&parts))),
         J_INT("etag", etag_of(act)),
         J_VALUE("sample", sample_of(act)),
         J_VALUE_IF("effect", is_dry_run && act->foretell != nullptr ? act->foretell(act) : nullptr),
         J_TEXT_IF("note", act->note));
 
-    if (result != nullptr && (is_dry_run || run_all(act, result))) {
+    if (result != nullptr && (is_dry_run || change(&parts, result))) {
         http_answer_json(act->answer, MHD_HTTP_OK, json_incref(result));
-    } else if (member_number(result, "changed") > 0) {
-        explain_stop(act, result);
     }
     json_decref(result);
 }

@@ -8,8 +8,7 @@
  * An act changes all rows of a selection by one request. For HTTP threads.
  *
  * Its handler collects the rows, and act_answer() does the rest: the dry run, If-Match, and the
- * changes. These are made in small batches, so that no client waits for the event loop. All batches
- * are tried before the first is made, so only a failure or a rival change stops an act halfway.
+ * changes, which it makes in batches (common/parts.h).
  */
 constexpr int ACT_LEASES_MAX = 100000;
 constexpr int ACT_BATCH = 128;
@@ -47,6 +46,9 @@ struct act {
     bool is_narrowed;  /* the request has a condition */
     const char *note;  /* on the selection, or nullptr */
     bool spares_newer; /* rows that came or went since the dry run do not make it fail */
+
+    /* If not 0, the act is one batch of at most so many rows, unless the request has ?in-parts. */
+    unsigned whole_max;
 
     struct act_row *rows;
     size_t n, capacity;

@@ -14,6 +14,8 @@
 
 /* Removes the reservations or blocks of a selection, or those of a selection of clients. */
 
+constexpr int ROWS_MAX_IN_PARTS = 100000;
+
 /* The cells that both queries have. */
 enum {
     CELL_KEY,
@@ -198,8 +200,11 @@ static bool add_block(void *data, unsigned, const struct query_cell *cells)
 
 static json_t *remove_blocks(const struct act *act, struct act_batch *batch)
 {
-    struct block_change changes[ACT_BATCH];
+    AUTO_FREE struct block_change *changes = calloc(batch->n, sizeof *changes);
 
+    if (changes == nullptr) {
+        return nullptr;
+    }
     for (unsigned i = 0; i < batch->n; i++) {
         const struct act_row *row = &batch->rows[i];
 
@@ -301,7 +306,12 @@ static void remove_rows(
     bool is_of_clients)
 {
     struct removal r = {
-        .act = { .request = request, .answer = answer, .run = kind->run, .max = CHANGE_SET_MAX }
+        .act = { .request = request,
+                .answer = answer,
+                .run = kind->run,
+                .max = ROWS_MAX_IN_PARTS,
+
+                .whole_max = kind == &blocks ? BLOCK_SET_MAX : change_set_rows_max() }
     };
     struct where where = {};
 

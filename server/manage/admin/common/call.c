@@ -320,6 +320,8 @@ static bool sign(const struct calls *c, const struct call *call, struct command 
     }
     command->author = bytes_of_text(call->author);
     command->import_file = call->import_file;
+    command->part_of = call->part_of;
+    command->undoes = call->undoes;
     return true;
 }
 
@@ -550,7 +552,8 @@ static void on_confirmed(struct confirmation *confirmation, bool is_current)
  * limited role, and at some levels the token. */
 static void begin_change(struct calls *c, struct call *call)
 {
-    if (!is_limited(call) && (!call->has_token || is_token_in_log(c, call))) {
+    if (!call->needs_all_commits && !is_limited(call) &&
+        (!call->has_token || is_token_in_log(c, call))) {
         change(c, call);
         return;
     }

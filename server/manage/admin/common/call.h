@@ -71,10 +71,12 @@ struct call {
     struct arena arena;           /* owns the memory of `input` and `command` */
     char author[AUTHOR_MAX + 1];  /* for the audit log; handler_call() sets it */
     struct bytes import_file;     /* likewise; bulk_call() sets it, in the arena */
+    uint64_t part_of, undoes;     /* as in struct command; handler_call() sets them */
     bool has_token;               /* a cluster token permits the call; handler_call() sets it */
     uint8_t token[CLUSTER_TOKEN_HASH_SIZE];
     struct role_networks networks; /* to which the caller is limited; handler_call() sets them */
     bool is_own_password;          /* it changes nothing else, so every role may */
+    bool needs_all_commits;        /* the task runs after a quorum read */
     struct command command;
     struct call_item *items; /* CALL_BULK; in the arena */
     unsigned n_items, n_unanswered;

@@ -10,6 +10,7 @@
 #include "base/strbuf.h"
 #include "server/config/values.h"
 #include "server/manage/admin/common/handler.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/services/json/object.h"
 
 /* Besides the messages, this file maps the result of a change to its HTTP response. */
@@ -337,6 +338,9 @@ json_t *change_done_json(const struct call *call, uint64_t version)
             body, "id", json_sprintf("%016llx", (unsigned long long)call->id));
     }
     (void)json_object_update(body, call->json);
+    if (call->result.change != 0) {
+        (void)json_object_set_new(body, "undo", undo_of_change(call->result.change));
+    }
     return body;
 }
 

@@ -65,6 +65,8 @@ struct call *handler_call(
     if (is_change) {
         static_assert(sizeof call_take->author == HTTP_AUTHOR_MAX, "an author fits");
         (void)http_author(request, call_take->author);
+        call_take->part_of = request->change->number;
+        call_take->undoes = request->change->undoes;
     }
 
     int r = call_make(request->calls, call_take, wait_ms);
@@ -80,6 +82,15 @@ struct call *handler_call(
     if (call_take->is_forbidden) {
         http_problem(answer, MHD_HTTP_FORBIDDEN, call_take->detail, nullptr);
         return call_free(call_take);
+    }
+    if (is_change && call_take->result.outcome == OUTCOME_DONE && !call_take->is_unchanged) {
+        /* The result of a command that was sent again after a change of leader lacks the number. */
+        if (call_take->result.change == 0 && call_take->result.index != 0) {
+            call_take->result.change = call_take->part_of;
+        }
+        if (call_take->result.change != 0) {
+            request->change->number = call_take->result.change;
+        }
     }
     return call_take;
 }

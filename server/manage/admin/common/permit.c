@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "proto/block_changes.h"
 #include "proto/reservation_changes.h"
 #include "server/manage/admin/common/permit_lists.h"
 #include "storage/lease6/rules.h"
@@ -114,6 +115,23 @@ static bool may_change_block(struct judge *j, const struct block_subject *subjec
         return refuse(j, "the block of a client holds in every network");
     }
     return may_change_address(j, ip_of_bytes(subject->value));
+}
+
+static bool may_label(struct judge *j)
+{
+    return refuse(j, "a label holds in every network");
+}
+
+static bool may_put_blocks(struct judge *j, struct bytes changes)
+{
+    struct changed_block change;
+
+    while (changed_block_next(&changes, &change)) {
+        if (!(change.is_label ? may_label(j) : may_change_block(j, &change.subject))) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* --- DNS names --- */
@@ -322,7 +340,9 @@ static bool may_propose(struct judge *j, const struct command *c)
         return may_change_reservation(
             j, c->delete_reservation.id, (struct added_reservation){ .subnet_id = 0 });
     case COMMAND_LABEL:
-        return refuse(j, "a label holds in every network");
+        return may_label(j);
+    case COMMAND_PUT_BLOCKS:
+        return may_put_blocks(j, c->put_blocks.changes);
     default:
         return refuse(j, "this change concerns every network");
     }

@@ -5,9 +5,12 @@
 #include <stdint.h>
 
 /*
- * The member `undo` of the response to a change: an array with a step for each thing that it has
- * replaced. POST /v1/undo takes it back (revert/undo.c), so the node keeps nothing, and any node
- * can undo what another has changed.
+ * The member `undo` of the response to a change: an array of steps, which POST /v1/undo takes back
+ * on any node (revert/undo.c). It names the change, whose former values the cluster keeps:
+ *
+ *     {"change": NUMBER}
+ *
+ * Below FEATURE_UNDO the cluster keeps none, so there is a step for each thing that was replaced:
  *
  *     {"reservation": ID, "version": N, "before": {as in network.yaml}}
  *     {"block": KIND, "value": TEXT, "version": N, "before": {"comment": TEXT, "block_id": N}}
@@ -19,10 +22,17 @@
  * that is named.
  */
 
+/* Returns the steps for the change with this @number. */
+json_t *undo_of_change(uint64_t number);
+
+/* Returns the number of the change, if that is all that the `undo` of @response has; or 0. */
+uint64_t undo_number(const json_t *response);
+
 /* Appends the array @steps_take, which may be nullptr or empty, to the `undo` of @response. */
 void undo_add_steps(json_t *response, json_t *steps_take);
 
-/* Appends the `undo` of the response @part, for a request that makes several changes. */
+/* Appends the `undo` of the response @part, for a request that makes several changes. Parts of one
+ * change have one step. */
 void undo_add(json_t *response, const json_t *part);
 
 /* Returns the steps for a change that has made @version of the settings. */

@@ -1,5 +1,6 @@
 #include "server/manage/admin/events/activity.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,13 +13,15 @@
 #include "server/manage/admin/common/phrase.h"
 #include "server/manage/admin/common/recent_events.h"
 #include "server/manage/admin/common/shown_name.h"
+#include "server/manage/admin/events/change_entries.h"
 #include "server/manage/admin/events/removed_reservation.h"
 #include "server/manage/admin/leases/oui.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 
 /*
- * GET /v1/activity: cluster events and operator actions, newest first.
+ * GET /v1/activity: cluster events and operator actions, newest first. A change is one entry,
+ * however many events it has.
  *
  * Below the feature level of the audit log, blocks (deny list entries), reservations and labels
  * (operators' names for clients) raised no event. Rows of that time record author and time, so they
@@ -27,7 +30,8 @@
 
 constexpr int ACTIVITY_ROWS = 100;
 constexpr int ACTIVITY_ROWS_MAX = 1000;
-constexpr int NAMED_ROWS = 100000; /* leases and reservations that are scanned for names */
+constexpr int SEARCHED_EVENTS = 10000; /* from the first of a change on */
+constexpr int NAMED_ROWS = 100000;     /* leases and reservations that are scanned for names */
 
 static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
 
@@ -43,27 +47,35 @@ static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS 
     "iif(sequence < (SELECT sequence FROM " CLUSTER_EVENTS_SQL " AND kind = 'cluster-restored'" \
     " ORDER BY at_ms DESC, sequence DESC LIMIT 1), 1, NULL) AS \"" PHRASE_FORMER_NODES "\""
 
+/* One change can have thousands of these. They always have an author, by which they are found. */
+#define KINDS_OF_ROWS                                                                     \
+    "'reserved', 'reservation-changed', 'reservation-removed', 'reservations-imported', " \
+    "'blocked', 'unblocked', 'labelled', 'label-removed'"
+
 /* `wanted` has the number of rows, whether events without an author count, and the last log index
  * without an audit log. */
 /* clang-format off */
 static const char statement[] =
     "SELECT at, kind, node, fields, NULL AS author, NULL AS comment, NULL AS label, NULL AS address,"
     " NULL AS network, NULL AS hw_address, NULL AS hostname, NULL AS value, sequence,"
+    " (SELECT change FROM event WHERE sequence = events.sequence) AS change,"
     " " FORMER_NODES " FROM events"
     " WHERE sequence IN (SELECT sequence FROM " RECENT_EVENTS_SQL(
-    "   (SELECT everything FROM wanted)"
+    "   (SELECT everything FROM wanted) AND k NOT IN (" KINDS_OF_ROWS ")"
     "   OR k IN ('settings-changed', 'level-raised', 'address-key-changed')", "(SELECT n FROM wanted)")
-    "  UNION SELECT sequence FROM (SELECT sequence FROM event INDEXED BY event_of_change"
-    "   WHERE author IS NOT NULL ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
+    "  AS recent WHERE (SELECT is_further FROM event WHERE sequence = recent.sequence) IS NULL"
+    "  UNION SELECT sequence FROM (SELECT sequence FROM event INDEXED BY event_of_activity"
+    "   WHERE author IS NOT NULL AND is_further IS NULL"
+    "   ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
     "  ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
     " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment, NULL,"
     " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value,"
-    " NULL, NULL FROM block_rows" NEWEST("block", "1") " AND origin = 'command'"
+    " NULL, NULL, NULL FROM block_rows" NEWEST("block", "1") " AND origin = 'command'"
     " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, NULL, label, NULL, NULL,"
-    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL, NULL FROM label_rows"
+    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL, NULL, NULL FROM label_rows"
     NEWEST("label", "1")
     " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, NULL, address, network,"
-    " hw_address, hostname, client_id, NULL, NULL FROM reservations"
+    " hw_address, hostname, client_id, NULL, NULL, NULL FROM reservations"
     NEWEST("reservation", "origin = 'command'") " AND origin = 'command'"
     " ORDER BY at DESC, sequence DESC LIMIT (SELECT n FROM wanted)";
 /* clang-format on */
@@ -80,6 +92,27 @@ char *activity_sql(unsigned n, bool is_by_people)
             !is_by_people,
             LEVEL_OF_AUDIT,
             statement) < 0) {
+        return nullptr;
+    }
+    return sql;
+}
+
+/* Returns the query for the first @n events of the change @number, or nullptr. Only few events of
+ * others can lie between its parts, so the search ends soon. */
+static char *events_of_change_sql(unsigned n, uint64_t number)
+{
+    char *sql = nullptr;
+
+    if (asprintf(
+            &sql,
+            "SELECT at, kind, node, fields FROM events WHERE sequence IN (SELECT sequence FROM"
+            " (SELECT sequence, change FROM event INDEXED BY event_of_change"
+            "  WHERE author IS NOT NULL AND sequence >= %" PRIu64 " ORDER BY sequence LIMIT %d)"
+            " WHERE change = %" PRIu64 " LIMIT %u) ORDER BY sequence",
+            number,
+            SEARCHED_EVENTS,
+            number,
+            n) < 0) {
         return nullptr;
     }
     return sql;
@@ -391,15 +424,23 @@ static void answer_activity(
     drop_machinery(list);
     name_lost_partners(list);
     names = rows_of(request, answer, names_sql(list));
-    if (names == nullptr) {
+
+    json_t *changes =
+        names == nullptr ? nullptr : rows_of(request, answer, change_entries_sql(list));
+
+    if (changes == nullptr) {
+        json_decref(names);
         return;
     }
     oui_refresh();
     node_hosts_fetch(request->calls, &nodes);
     for (size_t i = 0; i < json_array_size(list); i++) {
-        (void)json_array_set_new(
-            list, i, entry_of(request, json_array_get(list, i), names, &nodes));
+        json_t *values = json_array_get(list, i), *entry = entry_of(request, values, names, &nodes);
+
+        change_entries_add(entry, values, changes);
+        (void)json_array_set_new(list, i, entry);
     }
+    json_decref(changes);
     json_decref(names);
     http_answer_json(
         answer,
@@ -410,19 +451,28 @@ static void answer_activity(
 void api_list_activity(const struct http_request *request, struct http_answer *answer)
 {
     const char *by = http_argument(request, "by"), *limit_text = http_argument(request, "limit");
-    uint64_t limit = ACTIVITY_ROWS;
+    const char *change_text = http_argument(request, "change");
+    uint64_t limit = ACTIVITY_ROWS, change = 0;
 
     if ((by != nullptr && strcmp(by, "people") != 0) ||
+        (change_text != nullptr && !values_parse_number(change_text, INT64_MAX, &change)) ||
         (limit_text != nullptr &&
          (!values_parse_number(limit_text, ACTIVITY_ROWS_MAX, &limit) || limit == 0))) {
         http_problem(
-            answer, MHD_HTTP_BAD_REQUEST, "expected by=people, and limit from 1 to 1000", nullptr);
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "expected by=people, the number of a change, and limit from 1 to 1000",
+            nullptr);
         return;
     }
 
-    json_t *list = rows_of(request, answer, activity_sql((unsigned)limit + 1, by != nullptr));
+    const unsigned n = (unsigned)limit + 1;
+    json_t *list = rows_of(
+        request,
+        answer,
+        change_text != nullptr ? events_of_change_sql(n, change) : activity_sql(n, by != nullptr));
 
-    if (list != nullptr && by == nullptr) {
+    if (list != nullptr && by == nullptr && change_text == nullptr) {
         add_waiting(request, list);
     }
     if (list != nullptr) {

@@ -15,7 +15,7 @@ constexpr int API_IMPORT_MAX = 512 * 1024;
 constexpr int API_RESERVATIONS_MAX = 4 * 1024 * 1024; /* body of a reservation import */
 constexpr int API_UNDO_MAX = 16 * 1000 * 1000;
 constexpr int API_KEA_MAX = 256 * 1024; /* a command of Kea's API, which may list all subnets */
-constexpr int API_ARGUMENTS_MAX = 13;
+constexpr int API_ARGUMENTS_MAX = 14;
 constexpr int API_MEMBERS_MAX = 4;
 
 /* The lists whose rows can be selected by the keys of where.def. */

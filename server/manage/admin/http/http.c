@@ -640,6 +640,7 @@ static enum MHD_Result answer_request(
         .needed = in->route == nullptr ? ROLE_NONE : in->route->role,
         .author = in->grant.author[0] == '\0' ? nullptr : in->grant.author,
         .body = bytes_of(in->body == nullptr ? "" : in->body, in->n),
+        .change = &(struct http_change){},
     };
     struct http_answer answer = { .status = MHD_HTTP_INTERNAL_SERVER_ERROR };
 

@@ -32,6 +32,12 @@ struct node_https;
 struct oidc;
 struct pool_rows;
 
+/* All that one request does to reservations, blocks, labels and settings is one change. */
+struct http_change {
+    uint64_t number; /* 0 until the cluster keeps the undo of a first command */
+    uint64_t undoes; /* the number of the change that the next command finishes taking back, or 0 */
+};
+
 struct http_request {
     struct MHD_Connection *connection;
     struct calls *calls;
@@ -53,6 +59,7 @@ struct http_request {
     enum role needed;               /* role that the route requires */
     const char *author;             /* name of the token or session; nullptr on the unix socket */
     struct bytes body;              /* NUL-terminated */
+    struct http_change *change;     /* which handler_call() keeps up to date */
     json_t *object; /* the parsed body, for a route that takes flags or texts; or nullptr */
     char captures[HTTP_CAPTURES_MAX][HTTP_CAPTURE_MAX]; /* values of the path's {placeholders} */
 };

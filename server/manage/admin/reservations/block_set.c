@@ -5,26 +5,30 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/ip.h"
+#include "base/own.h"
+#include "proto/block_changes.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/reservations/block_review.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 
-/* The changes go to the loop thread in batches, which share a log entry. */
-constexpr int BATCH_MAX = 256;
 constexpr int TRIES_MAX = 20;
 constexpr int RETRY_MS = 25;
 
 struct entry {
     struct block_change change;
     struct block former; /* its version is 0 if there is none */
+    bool is_wanted;
 };
 
 struct lookup {
-    struct entry *entries; /* one for each item of the call */
+    struct entry *entries;
+    unsigned n;
     bool is_trial;
+    bool has_passed; /* result: prepare() has refused nothing */
 };
 
 static const char *noun_of(const struct block_change *c)
@@ -43,37 +47,59 @@ static bool is_same(const struct entry *e)
 {
     const struct block_change *c = &e->change;
 
-    return e->former.version != 0 && !c->removes && c->block_id == e->former.block_id &&
+    if (c->removes || e->former.version == 0) {
+        return c->removes && e->former.version == 0;
+    }
+    return c->block_id == e->former.block_id &&
            (c->keeps_comment || bytes_equal(c->comment, e->former.comment));
 }
 
-static struct command command_of(const struct entry *e, struct bytes author, uint64_t version)
+static struct changed_block change_of(const struct entry *e, uint64_t version)
 {
     const struct block_change *c = &e->change;
 
-    if (c->is_label) {
-        return (struct command){
-            .kind = COMMAND_LABEL,
-            .label = { .subject = c->subject,
-                      .text = c->removes ? bytes_of(nullptr, 0) : c->comment,
-                      .author = author,
-                      .expected_version = version },
-        };
+    return (struct changed_block){ .is_label = c->is_label,
+                                   .removes = c->removes,
+                                   .subject = c->subject,
+                                   .comment = c->comment,
+                                   .block_id = c->block_id,
+                                   .expected_version = version };
+}
+
+static void as_one_command(struct call *call, const struct lookup *b)
+{
+    size_t size = 0;
+
+    FOREACH(e, b->entries, b->n) {
+        size += CHANGED_BLOCK_OVERHEAD + e->change.subject.value.n + e->change.comment.n;
     }
-    if (c->removes) {
-        return (struct command){
-            .kind = COMMAND_UNBLOCK,
-            .unblock = { .subject = c->subject, .expected_version = version },
-        };
+
+    uint8_t *buffer = arena_alloc(&call->arena, size);
+    struct writer out = writer_of(buffer, buffer == nullptr ? 0 : size);
+
+    FOREACH(e, b->entries, b->n) {
+        const struct changed_block change = change_of(e, version_of(&e->former));
+
+        if (e->is_wanted) {
+            changed_block_write(&out, &change);
+        }
     }
-    return (struct command){
-        .kind = COMMAND_BLOCK,
-        .block = { .subject = c->subject,
-                  .comment = c->comment,
-                  .author = author,
-                  .block_id = c->block_id,
-                  .expected_version = version },
-    };
+    call->kind = CALL_PROPOSE;
+    call->command =
+        (struct command){ .kind = COMMAND_PUT_BLOCKS, .put_blocks.changes = writer_done(&out) };
+}
+
+static void as_items(struct call *call, const struct lookup *b, bool has_versions)
+{
+    call->items = arena_array(&call->arena, b->n, sizeof *call->items);
+    call->n_items = call->items == nullptr ? 0 : b->n;
+    for (unsigned i = 0; i < call->n_items; i++) {
+        const struct entry *e = &b->entries[i];
+        const struct changed_block change = change_of(e, has_versions ? version_of(&e->former) : 0);
+
+        call->items[i].command = changed_block_command(&change, bytes_of_text(call->author));
+        call->items[i].is_wanted = e->is_wanted;
+    }
 }
 
 static void look_up(const struct store *store, struct arena *arena, struct entry *e)
@@ -92,18 +118,20 @@ static void look_up(const struct store *store, struct arena *arena, struct entry
 
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
-    const struct lookup *b = call->input;
-    const bool has_versions = store_has(sources->store, FEATURE_BLOCK_VERSIONS);
+    struct lookup *b = call->input;
 
     call->is_unchanged = true;
-    for (unsigned i = 0; i < call->n_items; i++) {
-        struct entry *e = &b->entries[i];
-
+    FOREACH(e, b->entries, b->n) {
         look_up(sources->store, &call->arena, e);
         if (!store_has(sources->store, FEATURE_CLIENT_BLOCKS)) {
             e->change.block_id = 0;
         } else if (e->former.version != 0 && !e->change.sets_block_id) {
             e->change.block_id = e->former.block_id;
+        }
+        e->is_wanted = !is_same(e);
+        call->is_unchanged &= !e->is_wanted;
+        if (!e->is_wanted && e->change.skips_done) {
+            continue;
         }
         if (e->change.version != 0 && e->change.version != version_of(&e->former)) {
             return change_refuse(
@@ -112,11 +140,13 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         if (e->change.removes && e->former.version == 0) {
             return change_refuse(call, OUTCOME_UNKNOWN, "there is no such %s", noun_of(&e->change));
         }
-        call->items[i].command =
-            command_of(e, bytes_of_text(call->author), has_versions ? version_of(&e->former) : 0);
-        call->items[i].is_wanted = !is_same(e);
-        call->is_unchanged &= is_same(e);
     }
+    if (store_has(sources->store, FEATURE_UNDO)) {
+        as_one_command(call, b);
+    } else {
+        as_items(call, b, store_has(sources->store, FEATURE_BLOCK_VERSIONS));
+    }
+    b->has_passed = true;
     if (call->is_unchanged) {
         call->result.index = b->entries->former.version;
         call->result.at = wall_of(store_wall(sources->store), b->entries->former.put_at);
@@ -135,13 +165,20 @@ static struct call *call_with(
     bool is_trial)
 {
     static const struct call_task task = { prepare, nullptr };
+
+    if (n > BLOCK_SET_MAX) {
+        http_problemf(
+            answer, MHD_HTTP_CONFLICT, "one change takes at most %d blocks", BLOCK_SET_MAX);
+        return nullptr;
+    }
+
     struct call *call = call_new(CALL_BULK);
     struct lookup *b = call == nullptr ? nullptr : arena_array(&call->arena, 1, sizeof *b);
 
     if (b == nullptr) {
         return call_free(call);
     }
-    *b = (struct lookup){ arena_array(&call->arena, n, sizeof *b->entries), is_trial };
+    *b = (struct lookup){ arena_array(&call->arena, n, sizeof *b->entries), n, is_trial, false };
     for (unsigned i = 0; b->entries != nullptr && i < n; i++) {
         b->entries[i].change = changes[i];
         b->entries[i].change.subject.value = arena_copy(&call->arena, changes[i].subject.value);
@@ -150,8 +187,6 @@ static struct call *call_with(
     call->task = &task;
     call->input = b;
     call->signs_each = true;
-    call->n_items = n;
-    call->items = arena_array(&call->arena, n, sizeof *call->items);
     call = call->arena.is_exhausted ? call_free(call) : call;
     call = handler_call(request, call, CALL_WAIT_MS, answer);
     return call != nullptr && call->arena.is_exhausted ? call_free(call) : call;
@@ -199,11 +234,11 @@ static unsigned take_results(struct call *call, struct block_change *changes, js
     enum outcome refusal = OUTCOME_DONE;
     unsigned n_again = 0;
 
-    for (unsigned i = 0; i < call->n_items; i++) {
-        const struct result *own = &call->items[i].result;
+    for (unsigned i = 0; i < b->n; i++) {
+        const struct result *own = call->n_items > 0 ? &call->items[i].result : &call->result;
 
-        if (!call->items[i].is_wanted) {
-            /* it was so already */
+        if (!b->entries[i].is_wanted || own->change != 0) {
+            /* it was so already, or the cluster keeps what was there */
         } else if (own->outcome == OUTCOME_DONE) {
             (void)json_array_append_new(steps, undo_step_of(&b->entries[i], own->index));
         } else if (own->outcome == OUTCOME_STALE && changes[i].version == 0) {
@@ -216,24 +251,14 @@ static unsigned take_results(struct call *call, struct block_change *changes, js
             refusal = own->outcome;
         }
     }
-    if (json_array_size(steps) > 0 || (call->is_unchanged && json_object_size(result) == 0)) {
+    if (call->result.change != 0 || json_array_size(steps) > 0 ||
+        (call->is_unchanged && json_object_size(result) == 0)) {
         (void)json_object_del(result, "unchanged");
         (void)json_object_update_new(result, change_done_json(call, call->result.index));
     }
     undo_add_steps(result, steps);
     call->result.outcome = refusal;
     return n_again;
-}
-
-/* Returns whether prepare() has let @call go on. */
-static bool has_passed(const struct call *call)
-{
-    bool is_proposed = false;
-
-    for (unsigned i = 0; i < call->n_items; i++) {
-        is_proposed |= call->items[i].call != nullptr;
-    }
-    return is_proposed || call->result.outcome == OUTCOME_DONE;
 }
 
 /* Answers with the refusal of @call, and with the undo of what @result has so far. */
@@ -249,23 +274,21 @@ static void refuse(struct http_answer *answer, const struct call *call, const js
     }
 }
 
-static bool run_batch(
+/* Makes the @n changes in @open, which it overwrites. */
+static bool run(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct block_change *changes,
+    struct block_change *open,
     unsigned n,
     json_t *result)
 {
-    struct block_change open[BATCH_MAX];
-
-    memcpy(open, changes, n * sizeof *open);
     for (unsigned tries = 1; n > 0; tries++) {
         struct call *call = call_with(request, answer, open, n, false);
 
         if (call == nullptr) {
             return false;
         }
-        n = has_passed(call) ? take_results(call, open, result) : n;
+        n = ((const struct lookup *)call->input)->has_passed ? take_results(call, open, result) : n;
         if (n > 0 && tries == TRIES_MAX && call->result.outcome == OUTCOME_DONE) {
             call->result.outcome = OUTCOME_STALE;
         }
@@ -286,28 +309,23 @@ static bool run_batch(
     return true;
 }
 
-static unsigned size_of_batch(unsigned n_left)
-{
-    return n_left < BATCH_MAX ? n_left : BATCH_MAX;
-}
-
 static bool check_rows(
     const struct http_request *request,
     struct http_answer *answer,
     const struct block_change *changes,
     unsigned n)
 {
-    bool passes = true;
-
-    for (unsigned i = 0; passes && i < n; i += BATCH_MAX) {
-        struct call *call = call_with(request, answer, changes + i, size_of_batch(n - i), true);
-
-        passes = call != nullptr && call->result.outcome == OUTCOME_DONE;
-        if (call != nullptr && !passes) {
-            handler_answer_refusal(answer, call);
-        }
-        (void)call_free(call);
+    if (n == 0) {
+        return true;
     }
+
+    struct call *call = call_with(request, answer, changes, n, true);
+    const bool passes = call != nullptr && call->result.outcome == OUTCOME_DONE;
+
+    if (call != nullptr && !passes) {
+        handler_answer_refusal(answer, call);
+    }
+    (void)call_free(call);
     return passes;
 }
 
@@ -327,18 +345,20 @@ json_t *block_set_run(
     const struct block_change *changes,
     unsigned n)
 {
-    if ((n > BATCH_MAX && !check_rows(request, answer, changes, n)) ||
-        !block_review_allows(request, answer, changes, n)) {
+    if (!block_review_allows(request, answer, changes, n)) {
         return nullptr;
     }
 
-    json_t *result = json_object();
+    AUTO_FREE struct block_change *open = calloc(n + 1, sizeof *open);
+    json_t *result = open == nullptr ? nullptr : json_object();
 
-    for (unsigned i = 0; result != nullptr && i < n; i += BATCH_MAX) {
-        if (!run_batch(request, answer, changes + i, size_of_batch(n - i), result)) {
-            json_decref(result);
-            result = nullptr;
-        }
+    if (result == nullptr) {
+        return nullptr;
+    }
+    memcpy(open, changes, n * sizeof *open);
+    if (!run(request, answer, open, n, result)) {
+        json_decref(result);
+        return nullptr;
     }
     return result;
 }

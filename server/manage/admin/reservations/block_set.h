@@ -7,9 +7,13 @@
  * Adds, changes and removes blocks and labels, as a change set does for reservations. Every change
  * of one is made here. For HTTP threads.
  *
- * All changes are checked before the first is proposed. Each is a command of its own, with the
- * version of the row that this node has read, so the undo has exactly what was replaced.
+ * The changes are one command, with the version of each row that this node has read. Below
+ * FEATURE_UNDO each is a command of its own, and all are checked before they are proposed.
  */
+constexpr int BLOCK_SET_MAX = 1024;
+
+static_assert(BLOCK_SET_MAX <= CALL_ITEMS_MAX, "a call can have an item for each");
+
 struct block_change {
     bool is_label, removes;
     struct block_subject subject;
@@ -18,6 +22,7 @@ struct block_change {
     uint64_t block_id;    /* for a new row of a block */
     bool sets_block_id;   /* also for a row that exists */
     uint64_t version;     /* that the row must still have, or CHANGE_NO_VERSION; 0: any */
+    bool skips_done;      /* a row that is as wanted already may have any version */
 };
 
 /*

@@ -37,20 +37,6 @@ static struct command single_command(const struct encoder *e, const struct draft
     };
 }
 
-/* The call gets an item for each draft. */
-static void split(const struct encoder *e)
-{
-    struct call *call = e->call;
-
-    call->kind = CALL_BULK;
-    call->n_items = e->drafts->n;
-    call->items = arena_array(&call->arena, call->n_items, sizeof *call->items);
-    for (unsigned i = 0; call->items != nullptr && i < call->n_items; i++) {
-        call->items[i].is_wanted = !e->drafts->at[i].is_skipped;
-        call->items[i].command = single_command(e, &e->drafts->at[i]);
-    }
-}
-
 /* Returns whether all fit. */
 static bool as_additions(const struct encoder *e)
 {
@@ -157,13 +143,10 @@ static int as_rows(const struct encoder *e, const struct change_set *set)
 
     const struct bytes changes = list_changes(e, false, set->is_import);
 
-    if (changes.n <= PUT_SETTINGS_MAX) {
-        c->put_reservations.changes = changes;
-    } else if (set->may_split) {
-        split(e);
-    } else {
+    if (changes.n > PUT_SETTINGS_MAX) {
         return packed_make_changes(changes, &e->call->arena, &c->put_reservations.packed_changes);
     }
+    c->put_reservations.changes = changes;
     return 0;
 }
 
@@ -176,7 +159,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
     if (*settings_version != 0 &&
         *settings_version != network_map_version(store_map(sources->store))) {
         call->result.outcome = OUTCOME_STALE;
-    } else if (call->n_items == 0 && command_level(&call->command) > store_level(sources->store)) {
+    } else if (command_level(&call->command) > store_level(sources->store)) {
         call->result.outcome = OUTCOME_UNSUPPORTED;
         feature_level_explain_command(call, sources);
     }
@@ -218,7 +201,6 @@ int change_command_make(
     call->task = &task;
     call->input = version;
     call->is_prompt = set->is_prompt;
-    call->signs_each = !set->is_import;
     call->import_file = arena_copy(&call->arena, set->import_file);
     return call->arena.is_exhausted ? ERR_NOMEM : r;
 }

@@ -26,6 +26,7 @@
  * Each step returns false with the answer filled in, or when out of memory.
  */
 constexpr int MEMORY_PER_EDIT = 12 * 1024;
+constexpr int MEMORY_PER_ROW = 5 * 1024;
 constexpr int MEMORY_SPARED = 128 << 20;
 
 struct run {
@@ -145,6 +146,8 @@ static void check_draft(const struct run *r, struct draft *d)
         /* the lookup has refused it */
     } else if (d->change.value.encoded.n > RESERVATION_ENCODED_MAX) {
         draft_refuse(d, OUTCOME_INVALID, "the reservation and its options are too long");
+    } else if (r->set->skips_done && (d->is_skipped || (d->is_new && d->asked.value == nullptr))) {
+        d->is_skipped = true;
     } else if (!is_written(d) && d->asked.version != 0 && d->asked.version != version) {
         draft_refuse(d, OUTCOME_STALE, is_stale);
     }
@@ -250,6 +253,13 @@ static bool edits_settings(const struct run *r)
 uint64_t change_set_memory(void)
 {
     return memory_size() - (memory_size() / 2 < MEMORY_SPARED ? memory_size() / 2 : MEMORY_SPARED);
+}
+
+unsigned change_set_rows_max(void)
+{
+    const uint64_t n = change_set_memory() / MEMORY_PER_ROW;
+
+    return n < CHANGE_SET_MAX ? (unsigned)n : CHANGE_SET_MAX;
 }
 
 static bool open_settings(struct run *r)
@@ -538,7 +548,7 @@ static json_t *result_of(const struct run *r, const struct call *call)
             J_VALUE_IF("applied_at", json_incref(json_object_get(r->current, "applied_at"))));
     }
     (void)json_object_update_new(result, more);
-    if (r->set->is_applied) {
+    if (r->set->is_applied && last->result.change == 0) {
         undo_add_steps(result, undo_of(r));
     }
     if (r->drafts->n == 1 && r->set->settings.n == 0) {
@@ -552,13 +562,9 @@ static json_t *conclude(struct run *r, const struct call *call)
 {
     const enum outcome outcome = call->result.outcome;
 
-    if (outcome == OUTCOME_DONE || (call->n_items > 0 && call->has_majority)) {
-        for (unsigned i = 0; call->kind != CALL_READ && i < r->drafts->n; i++) {
-            const struct result *own = call->n_items > 0 ? &call->items[i].result : &call->result;
-            struct draft *d = &r->drafts->at[i];
-
-            d->asked.outcome = own->outcome;
-            d->asked.index = d->is_skipped || own->outcome != OUTCOME_DONE ? 0 : own->index;
+    if (outcome == OUTCOME_DONE) {
+        FOREACH(d, r->drafts->at, r->drafts->n) {
+            d->asked.index = d->is_skipped ? 0 : call->result.index;
         }
         r->set->is_applied |= call->kind != CALL_READ;
         (void)report(r);

@@ -47,7 +47,7 @@ struct change_set {
     bool is_prompt;        /* as in struct call */
     bool may_edit_file;    /* change the settings although they are kept in a file */
     bool is_edit_optional; /* if they may not be edited, only the changes in them are refused */
-    bool may_split;        /* into a command each, if no one command fits; CALL_ITEMS_MAX at most */
+    bool skips_done;       /* a row that is as wanted already may have any version */
     bool refuses_harm;     /* a queue that stays behind is a refusal, and not only a note */
     bool is_reviewed; /* as part of a larger change; a caller reviews new `settings` in any case */
     bool is_single;   /* the request is about one reservation */
@@ -59,7 +59,7 @@ struct change_set {
     /* results */
     struct bytes document; /* of a dry run that edits the settings: those, encoded; in the arena */
     unsigned n_refused;    /* by the last run */
-    bool is_applied;       /* if it was split, some changes may be refused even so */
+    bool is_applied;
 };
 
 /*
@@ -78,6 +78,9 @@ json_t *change_set_run_whole(
 
 /* Returns the bytes that a change set and its request may take: all but 128 MB, or half. */
 uint64_t change_set_memory(void);
+
+/* Returns how many rows this node removes or puts back as one change set. */
+unsigned change_set_rows_max(void);
 
 /* Answers with @result_take, which one of these has returned for a set that is no dry run. */
 void change_set_answer(struct http_answer *answer, json_t *result_take);

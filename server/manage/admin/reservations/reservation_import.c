@@ -369,7 +369,6 @@ static struct change_set set_of(const struct reservation_reading *in)
                               .is_prompt = call->is_prompt,
                               .may_edit_file = import->may_edit_file,
                               .is_edit_optional = !import->may_update,
-                              .may_split = !import->is_csv,
                               .is_import = true,
                               .import_file = call->import_file,
                               .arena = &call->arena };

@@ -122,21 +122,27 @@ static bool run_batch(struct revert *r, struct revert_change **due, unsigned n)
 /* Makes the changes of @round that are of reservations, or those that are not. */
 static bool run_round(struct revert *r, enum round round, bool are_rows)
 {
-    const struct change_set set = { .may_split = true };
+    constexpr size_t ROW_MAX = CHANGED_RESERVATION_OVERHEAD + RESERVATION_ENCODED_MAX;
+
+    const struct change_set set = {};
     struct revert_change *due[CALL_ITEMS_MAX];
+    size_t room = PUT_SETTINGS_MAX; /* in the log entry */
     unsigned n = 0;
 
     for (unsigned i = 0; i < r->n; i++) {
         struct revert_change *c = &r->changes[i];
+        const struct operator_reservation *row = are_rows ? c->wanted : nullptr;
 
         if ((c->kind == REVERT_RESERVATION) == are_rows && is_due(c, round)) {
             due[n++] = c;
+            room -= CHANGED_RESERVATION_OVERHEAD + (row == nullptr ? 0 : row->encoded.n);
         }
-        if (n == CALL_ITEMS_MAX || (n > 0 && i + 1 == r->n)) {
+        if (n == CALL_ITEMS_MAX || room < ROW_MAX || (n > 0 && i + 1 == r->n)) {
             if (!(are_rows ? run_set(r, due, n, round, set) : run_batch(r, due, n))) {
                 return false;
             }
             n = 0;
+            room = PUT_SETTINGS_MAX;
         }
     }
     return true;

@@ -1,166 +1,40 @@
 #include "server/manage/admin/revert/undo.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-#include "server/config/values.h"
+#include "base/array.h"
 #include "server/manage/admin/common/change.h"
+#include "server/manage/admin/common/parts.h"
 #include "server/manage/admin/common/undo.h"
-#include "server/manage/admin/reservations/block_set.h"
-#include "server/manage/admin/reservations/block_value.h"
-#include "server/manage/admin/reservations/reservation_json.h"
-#include "server/services/json/member.h"
+#include "server/manage/admin/revert/undo_plan.h"
+#include "storage/settings/packed.h"
 
 /*
- * POST /v1/undo takes back a change, by the steps in its response (common/undo.h).
+ * POST /v1/undo takes back a change.
  *
- * The steps come from the caller, so they are only a request: they become a change set and a set of
- * blocks, which have all checks of any other change. Each row must still have the version that the
- * change has given it, and the log compares that when it applies the entry.
+ * Its plan (undo_plan.h) is only a request: it becomes a change set and a set of blocks, which have
+ * all checks of any other change. Each row must still have the version that the change has given
+ * it, and the log compares that when it applies the entry.
+ *
+ * What is too large for this node's memory or for a log entry comes back in parts. These pass over
+ * the rows that are back already, so an undo that has stopped halfway can be repeated.
  */
 
 /* Parsed, the step for a reservation with a name and a comment takes 1.6 kB. */
 constexpr int TREE_MAX = CHANGE_SET_MAX * 4096;
+constexpr int PART_ROWS = 256;
 
-struct plan {
-    struct change_set set;
-    struct block_change *blocks;
-    unsigned n_blocks;
-    struct version_range versions; /* of the settings to take back; or 0 */
-    bool has_gap;                  /* another change of the settings lies between those */
-    json_t *seen;                  /* has a key for each row */
-    struct config_problems problems;
-    struct arena arena;
+static_assert(
+    PART_ROWS * (CHANGED_RESERVATION_OVERHEAD + RESERVATION_ENCODED_MAX) <= PUT_SETTINGS_MAX,
+    "any part fits into a log entry");
+
+struct undo {
+    const struct http_request *request;
+    struct http_answer *answer;
+    struct undo_plan plan; /* its rows are numbered first, and then its blocks */
+    bool is_forced;
+    bool is_in_parts;
 };
-
-/* --- reading the steps; each function returns nullptr, or what is wrong --- */
-
-static const char malformed[] = "expected a step from the `undo` of a response";
-
-/* Returns the version that the row of @step must have, or 0 if the step is invalid. */
-static uint64_t version_of(const json_t *step)
-{
-    if (json_object_get(step, "version") == nullptr) {
-        return json_object_get(step, "before") == nullptr ? 0 : CHANGE_NO_VERSION;
-    }
-    return member_number(step, "version") > 0 ? (uint64_t)member_number(step, "version") : 0;
-}
-
-/* @key names a row. The second step for one would need the version that the first has made. */
-static const char *note_row(struct plan *p, const char *key)
-{
-    if (json_object_get(p->seen, key) != nullptr) {
-        return "an earlier step is for the same thing";
-    }
-    p->arena.is_exhausted |= json_object_set(p->seen, key, json_true()) != 0;
-    return nullptr;
-}
-
-static const char *read_reservation(struct plan *p, const json_t *step)
-{
-    const json_t *before = json_object_get(step, "before");
-    struct reservation_change *c = &p->set.changes[p->set.n++];
-    char key[24];
-
-    *c = (struct reservation_change){ .version = version_of(step), .may_add = true };
-    if (c->version == 0 || !reservation_name_parse(member_text(step, "reservation"), &c->name) ||
-        c->name.id == 0) {
-        return malformed;
-    }
-    if (before != nullptr) {
-        struct single_reservation *value = arena_array(&p->arena, 1, sizeof *value);
-
-        if (value == nullptr ||
-            reservation_from_json(before, &p->arena, &p->problems, value) != 0) {
-            p->arena.is_exhausted |= p->problems.n == 0;
-            return p->problems.list[0].text;
-        }
-        c->value = value;
-    }
-    (void)snprintf(key, sizeof key, "%" PRIx64, c->name.id);
-    return note_row(p, key);
-}
-
-static const char *read_block(struct plan *p, const json_t *step, const char *noun, bool is_label)
-{
-    const json_t *before = json_object_get(step, "before");
-    const char *comment = json_string_value(json_object_get(before, "comment"));
-    struct block_value v;
-    char hex[2 * UINT8_MAX + 1], key[sizeof hex + 24];
-
-    if (version_of(step) == 0 || (uint64_t)member_number(before, "block_id") > BLOCK_ID_MAX ||
-        (before != nullptr && (comment == nullptr || !values_is_note(comment))) ||
-        !block_value_parse(member_text(step, noun), member_text(step, "value"), &v)) {
-        return malformed;
-    }
-    if (is_label && ((v.kind != BLOCK_HW_ADDRESS && v.kind != BLOCK_CLIENT_ID) ||
-                     (comment != nullptr && comment[0] == '\0'))) {
-        return malformed;
-    }
-    p->blocks[p->n_blocks++] = (struct block_change){
-        .is_label = is_label,
-        .removes = before == nullptr,
-        .subject = { v.kind, arena_copy(&p->arena, identifier_bytes(&v.id)) },
-        .comment = bytes_of_text(member_text(before, "comment")),
-        .block_id = (uint64_t)member_number(before, "block_id"),
-        .sets_block_id = true,
-        .version = version_of(step),
-    };
-    (void)bytes_format_hex(identifier_bytes(&v.id), '\0', hex, sizeof hex);
-    (void)snprintf(key, sizeof key, "%s %d %s", noun, (int)v.kind, hex);
-    return note_row(p, key);
-}
-
-static const char *read_settings(struct plan *p, const json_t *step)
-{
-    const long long version = member_number(step, "settings");
-
-    if (version < 2 || (uint64_t)version <= p->versions.last) {
-        return malformed;
-    }
-    p->has_gap |= p->versions.last != 0 && (uint64_t)version != p->versions.last + 1;
-    p->versions.first = p->versions.first != 0 ? p->versions.first : (uint64_t)version;
-    p->versions.last = (uint64_t)version;
-    return nullptr;
-}
-
-static const char *read_step(struct plan *p, const json_t *step)
-{
-    return json_object_get(step, "reservation") != nullptr ? read_reservation(p, step)
-           : json_object_get(step, "block") != nullptr     ? read_block(p, step, "block", false)
-           : json_object_get(step, "label") != nullptr     ? read_block(p, step, "label", true)
-                                                           : read_settings(p, step);
-}
-
-/* Returns false with 400 in @answer, or when out of memory. */
-static bool read_plan(struct plan *p, const json_t *steps, struct http_answer *answer)
-{
-    const size_t n = json_array_size(steps);
-
-    if (n == 0) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "expected an object with the `undo` of a response",
-            nullptr);
-        return false;
-    }
-    p->set.arena = &p->arena;
-    p->set.changes = arena_array(&p->arena, n, sizeof *p->set.changes);
-    p->blocks = arena_array(&p->arena, n, sizeof *p->blocks);
-    for (size_t i = 0; i < n && !p->arena.is_exhausted; i++) {
-        const char *fault = read_step(p, json_array_get(steps, i));
-
-        if (fault != nullptr && !p->arena.is_exhausted) {
-            http_problemf(answer, MHD_HTTP_BAD_REQUEST, "undo: step %zu: %s", i + 1, fault);
-            return false;
-        }
-    }
-    return !p->arena.is_exhausted;
-}
-
-/* --- carrying them out --- */
 
 void undo_refuse_stale(struct http_answer *answer, const char *what)
 {
@@ -210,54 +84,165 @@ json_t *undo_run_set(
     return nullptr;
 }
 
-/* The reservations and the settings are one log entry. The blocks follow, and are checked first. */
-static json_t *carry_out(
-    const struct http_request *request, struct http_answer *answer, struct plan *p, bool is_forced)
+/* Fills in the changes of @set from as many @rows. Returns false when out of memory. */
+static bool fill_set(struct change_set *set, const struct undo_row *rows)
 {
-    if (p->has_gap) {
-        undo_refuse_stale(answer, "the settings");
-        return nullptr;
+    set->changes = arena_array(set->arena, set->n + 1, sizeof *set->changes);
+    for (unsigned i = 0; set->changes != nullptr && i < set->n; i++) {
+        const struct undo_row *row = &rows[i];
+
+        set->changes[i] = (struct reservation_change){
+            .name.id = row->id, .version = row->version, .value = row->parsed, .may_add = true
+        };
+        if (row->stored.encoded.n == 0) {
+            continue;
+        }
+
+        struct single_reservation *value = arena_array(set->arena, 1, sizeof *value);
+
+        if (value == nullptr ||
+            reservation_decode(row->stored.encoded, set->arena, &value->value) != 0) {
+            return false;
+        }
+        value->subnet.network = ip4_of(row->stored.subnet_id);
+        set->changes[i].value = value;
     }
-    if (p->set.n == 0 && p->versions.last == 0) {
-        return block_set_run(request, answer, p->blocks, p->n_blocks);
+    return set->changes != nullptr;
+}
+
+/* Puts back the first @n rows of @part, which are reservations, and with the first part the
+ * settings. */
+static json_t *run_rows(const struct undo *u, const struct part *part, unsigned n)
+{
+    struct arena arena;
+    struct change_set set = { .n = n,
+                              .is_dry_run = part->is_trial,
+                              .is_prompt = !part->is_last,
+                              .skips_done = u->is_in_parts,
+                              .refuses_harm = !u->is_forced,
+                              .arena = &arena };
+    json_t *result = nullptr;
+
+    arena_init(&arena);
+    if (fill_set(&set, n == 0 ? nullptr : u->plan.rows + part->first)) {
+        result = part->first == 0 && u->plan.versions.last != 0
+                     ? undo_settings(u->request, u->answer, u->plan.versions, u->is_forced, &set)
+                     : undo_run_set(u->request, u->answer, &set);
     }
-    if (!block_set_check(request, answer, p->blocks, p->n_blocks)) {
+    arena_deinit(&arena);
+    return result;
+}
+
+/* The reservations and the settings are one log entry. The blocks follow, and are checked first. */
+static json_t *run_part(const void *data, struct part *part)
+{
+    const struct undo *u = data;
+    const struct undo_plan *p = &u->plan;
+    const size_t rows_left = part->first < p->n_rows ? p->n_rows - part->first : 0;
+    const unsigned n_rows = rows_left < part->n ? (unsigned)rows_left : part->n;
+    const unsigned n_blocks = part->n - n_rows;
+    const struct block_change *blocks =
+        n_blocks == 0 ? nullptr : p->blocks + (part->first + n_rows - p->n_rows);
+    const bool has_rows = n_rows > 0 || (part->first == 0 && p->versions.last != 0);
+
+    u->request->change->undoes = part->is_last ? p->change : 0;
+    if ((has_rows || part->is_trial) && !block_set_check(u->request, u->answer, blocks, n_blocks)) {
         return nullptr;
     }
 
-    json_t *first = p->versions.last != 0
-                        ? undo_settings(request, answer, p->versions, is_forced, &p->set)
-                        : undo_run_set(request, answer, &p->set);
+    json_t *first = has_rows ? run_rows(u, part, n_rows) : json_object();
 
-    if (first == nullptr || p->n_blocks == 0) {
+    if (first == nullptr || n_blocks == 0 || part->is_trial) {
         return first;
     }
 
-    json_t *second = block_set_run(request, answer, p->blocks, p->n_blocks);
+    json_t *second = block_set_run(u->request, u->answer, blocks, n_blocks);
 
-    undo_add(second, first);
+    undo_add(second != nullptr ? second : u->answer->json, first);
     json_decref(first);
     return second;
+}
+
+static bool fits_log_entry(const struct undo_plan *p)
+{
+    struct arena arena;
+    struct bytes packed;
+    size_t size = 0;
+
+    FOREACH(row, p->rows, p->n_rows) {
+        size += CHANGED_RESERVATION_OVERHEAD + row->stored.encoded.n;
+    }
+    if (size <= PUT_SETTINGS_MAX || size > SETTINGS_MAX) {
+        return size <= PUT_SETTINGS_MAX;
+    }
+    arena_init(&arena);
+
+    uint8_t *buffer = arena_alloc(&arena, size);
+    struct writer out = writer_of(buffer, buffer == nullptr ? 0 : size);
+
+    FOREACH(row, p->rows, p->n_rows) {
+        const struct changed_reservation change = {
+            .id = row->id,
+            .expected_version = row->version == CHANGE_NO_VERSION ? 0 : row->version,
+            .value = row->stored,
+        };
+
+        changed_reservation_write(&out, &change);
+    }
+
+    const bool fits = !out.overrun && packed_make_changes(writer_done(&out), &arena, &packed) == 0;
+
+    arena_deinit(&arena);
+    return fits;
+}
+
+/* Rows that have changed in one log entry with the settings may have moved with their subnet, and
+ * can then only move back in one. If they took several, the settings may leave no room for all. */
+static bool may_be_whole(const struct undo_plan *p)
+{
+    const size_t most = p->versions.last == 0 ? change_set_rows_max()
+                        : p->has_parts        ? PART_ROWS
+                                              : CHANGE_SET_MAX;
+
+    return p->n_rows <= most && p->n_blocks <= BLOCK_SET_MAX && fits_log_entry(p);
+}
+
+static json_t *carry_out(struct undo *u)
+{
+    const size_t n = u->plan.n_rows + u->plan.n_blocks;
+
+    if (u->plan.has_gap) {
+        undo_refuse_stale(u->answer, "the settings");
+        return nullptr;
+    }
+    u->is_in_parts = !may_be_whole(&u->plan);
+    FOREACH(block, u->plan.blocks, u->plan.n_blocks) {
+        block->skips_done = u->is_in_parts;
+    }
+    return parts_run(&(struct parts){ .answer = u->answer,
+                                      .run = run_part,
+                                      .data = u,
+                                      .n = n,
+                                      .size = u->is_in_parts ? PART_ROWS : n });
 }
 
 void api_undo(const struct http_request *request, struct http_answer *answer)
 {
     const uint64_t share = change_set_memory() / 4;
-    bool is_forced = false;
-    json_t *body = handler_read_flag(request, answer, "force", &is_forced)
+    struct undo u = { .request = request, .answer = answer };
+    json_t *body = handler_read_flag(request, answer, "force", &u.is_forced)
                        ? http_json_body_within(request, answer, share < TREE_MAX ? share : TREE_MAX)
                        : nullptr;
-    struct plan *p = body == nullptr ? nullptr : calloc(1, sizeof *p);
 
-    if (p != nullptr) {
-        arena_init(&p->arena);
-        p->seen = json_object();
-        if (read_plan(p, json_object_get(body, "undo"), answer)) {
-            change_set_answer(answer, carry_out(request, answer, p, is_forced));
-        }
-        json_decref(p->seen);
-        arena_deinit(&p->arena);
+    if (body == nullptr) {
+        return;
     }
-    free(p);
+    if (undo_plan_read(request, answer, json_object_get(body, "undo"), &u.plan)) {
+        json_t *result = carry_out(&u);
+
+        (void)json_object_del(result, "changed");
+        change_set_answer(answer, result);
+    }
+    undo_plan_deinit(&u.plan);
     json_decref(body);
 }

@@ -43,6 +43,11 @@ static void print_hits(const struct ctl_line *line, const json_t *answer)
     for (size_t i = 0; i < json_array_size(effect); i++) {
         (void)puts(json_string_value(json_array_get(effect, i)));
     }
+    if (member_number(answer, "parts") > 1 && json_is_true(json_object_get(answer, "dry_run"))) {
+        (void)printf(
+            "that takes %lld steps; if one fails, an undo takes back those before it\n",
+            member_number(answer, "parts"));
+    }
     (void)table_free(table);
 }
 
@@ -62,6 +67,7 @@ static void print_result(const struct ctl_line *line, json_t *answer, bool shows
     if (n > 0) {
         (void)printf(
             "%s %lld %s\n", is_revoked ? "revoked" : line->command->many.done, n, noun_of(line, n));
+        ctl_offer_undo(answer);
         ctl_warn_of_lagging(line, answer);
     }
     if (note[0] != '\0') {
@@ -80,18 +86,22 @@ static int ask(
     char query[CTL_QUERY_MAX];
     const struct node_request request = { .route = line->command->many.request,
                                           .query = query,
-                                          .if_match = etag };
+                                          .if_match = etag,
+                                          .prints_part = ctl_wants_json(line) };
 
     const bool edits = line->values[CTL_OPTION_EDIT_SETTINGS] != nullptr &&
                        request.route == REQUEST(remove_reservations);
     const bool forces =
         line->values[CTL_OPTION_FORCE] != nullptr && request.route == REQUEST(remove_reservations);
+    const bool removes =
+        request.route == REQUEST(remove_reservations) || request.route == REQUEST(remove_blocks);
 
     (void)snprintf(
         query,
         sizeof query,
-        "dry-run=%s%s%s",
+        "dry-run=%s%s%s%s",
         is_dry_run ? "yes" : "no",
+        removes ? "&in-parts=yes" : "",
         edits ? "&edit-settings=yes" : "",
         forces ? "&force=yes" : "");
     if (!ctl_add_where(line, query, sizeof query)) {

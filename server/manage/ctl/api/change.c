@@ -1,5 +1,6 @@
 #include "server/manage/ctl/api/change.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +11,7 @@
 #include "base/pasted.h"
 #include "proto/option/text.h"
 #include "server/config/value_hints.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/leases/address.h"
 #include "server/manage/ctl/api/find_node.h"
 #include "server/manage/ctl/output/json_out.h"
@@ -32,6 +34,13 @@ static void print_filled(const json_t *answer, const char *text)
         }
     }
     (void)puts(json_is_true(json_object_get(answer, "unchanged")) ? " already" : "");
+}
+
+void ctl_offer_undo(const json_t *answer)
+{
+    if (undo_number(answer) != 0 && terminal_width(stdout) > 0) {
+        (void)printf("to take it back: leasehold undo %" PRIu64 "\n", undo_number(answer));
+    }
 }
 
 static void print_done(const struct ctl_line *line, json_t *answer, const char *what)
@@ -63,6 +72,7 @@ static void print_done(const struct ctl_line *line, json_t *answer, const char *
 
         (void)printf("the address is free at %s\n", terminal_time(free_at, is_terminal, time));
     }
+    ctl_offer_undo(answer);
     ctl_warn_of_lagging(line, answer);
 }
 

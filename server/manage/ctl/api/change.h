@@ -46,4 +46,7 @@ bool ctl_path_value(const struct ctl_line *line, char value[CTL_VALUE_MAX]);
 [[nodiscard]] int ctl_change_one_or_many(
     const struct ctl_line *line, bool names_one, int (*change_one)(const struct ctl_line *line));
 
+/* On a terminal, prints the command that takes back the change with the response @answer. */
+void ctl_offer_undo(const json_t *answer);
+
 #endif

@@ -1,6 +1,7 @@
 #include "server/manage/ctl/api/node_client.h"
 
 #include <curl/curl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +10,9 @@
 #include "base/monotonic.h"
 #include "base/own.h"
 #include "base/strbuf.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/ctl/output/escape.h"
+#include "server/manage/ctl/output/json_out.h"
 #include "server/services/json/member.h"
 #include "server/services/outbound/secret.h"
 
@@ -353,6 +356,10 @@ static int refuse(const struct node_response *answer, const char *file)
     if (node_finds_harm(answer->body)) {
         print_way_out(json_object_get(answer->body, "harms"));
     }
+    if (undo_number(answer->body) != 0) {
+        (void)ctl_fail(
+            0, "to take back what is done: leasehold undo %" PRIu64, undo_number(answer->body));
+    }
     return is_minority ? CTL_NO_MAJORITY : CTL_REFUSED;
 }
 
@@ -430,6 +437,9 @@ int node_call(
     if (!answer.is_missing && !answer.is_busy && !answer.is_invalid && !is_success(&answer)) {
         int exit = request->is_quiet ? CTL_REFUSED : refuse(&answer, file);
 
+        if (request->prints_part && json_object_get(answer.body, "undo") != nullptr) {
+            (void)ctl_print_json(json_incref(answer.body));
+        }
         node_response_deinit(&answer);
         return exit;
     }

@@ -24,6 +24,7 @@ struct node_request {
     bool is_quiet;       /* print no error on failure */
     bool may_be_missing; /* a 404 is no failure */
     bool may_be_invalid; /* the caller has another way to ask: a 400 is no failure */
+    bool prints_part;    /* an error that has an `undo` is also printed as JSON */
     bool may_be_busy;    /* the caller asks again: a 503 is no failure */
 
     /* If set, it gets the body of a 200 response piece by piece, and the response has none. It
