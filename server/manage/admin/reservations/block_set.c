@@ -346,6 +346,7 @@ json_t *block_set_run(
     unsigned n)
 {
     if (!block_review_allows(request, answer, changes, n)) {
+        (void)check_rows(request, answer, changes, n); /* its refusal, as of a role, comes first */
         return nullptr;
     }
 
