@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "storage/state/served.h"
 #include "storage/store.h"
 
@@ -51,6 +52,7 @@ struct fence fence_of(const struct store *s, enum fence_state state)
         .state = state,
         .logged_ms = store_served_ms(s),
         .served_ms = store_served_ms(s),
+        .used_at = store_used_at(s),
         .n_choices = lineage_count_choices(s),
         .removed = removed_from(s),
         .lineage = l,
@@ -65,6 +67,7 @@ struct fence fence_of(const struct store *s, enum fence_state state)
                 .cluster_id = r->replaced_id,
                 .survivor = r->survivor,
                 .served_ms = (uint64_t)(r->since.ms - r->idle_ms),
+                .parted_ms = (uint64_t)r->since.ms,
             };
         }
     }
@@ -80,6 +83,7 @@ void fence_fill_hello(const struct fence *f, struct peer_hello *hello)
     hello->state = f->state;
     hello->logged_ms = (uint64_t)f->logged_ms;
     hello->served_ms = (uint64_t)f->served_ms;
+    hello->used_ms = (uint64_t)f->used_at.ms;
     hello->n_choices = f->n_choices;
     hello->n_removed = f->removed.n;
     memcpy(hello->removed, f->removed.at, sizeof hello->removed);
@@ -96,6 +100,7 @@ static struct fence read_hello(const struct peer_hello *hello)
         .state = hello->state,
         .logged_ms = (int64_t)hello->logged_ms,
         .served_ms = (int64_t)hello->served_ms,
+        .used_at = { (int64_t)hello->used_ms },
         .n_choices = hello->n_choices,
         .removed.n = hello->n_removed,
         .dismissed.n = hello->n_dismissed,
@@ -139,8 +144,38 @@ static int64_t credit_ms(const struct fence *f, const struct fence *rival)
     return f->served_ms + (apart_ms < FENCE_REBOOT_MS ? apart_ms : FENCE_REBOOT_MS);
 }
 
+/* Returns the cluster time of the last entry that the rivals @a and @b both have. */
+static int64_t parting_ms(const struct fence *a, const struct fence *b)
+{
+    const struct peer_replaced *of_a = find_replaced(a, b->cluster_id);
+    const struct peer_replaced *of_b = find_replaced(b, a->cluster_id);
+    uint64_t ms = 0;
+
+    if (of_a != nullptr || of_b != nullptr) {
+        return (int64_t)(of_a != nullptr ? of_a : of_b)->parted_ms;
+    }
+    FOREACH(own, a->replaced, a->n_replaced) { /* the last that both have replaced counts */
+        const struct peer_replaced *other = find_replaced(b, own->cluster_id);
+
+        if (other != nullptr) {
+            ms = own->parted_ms < other->parted_ms ? own->parted_ms : other->parted_ms;
+        }
+    }
+    return (int64_t)ms;
+}
+
+/* Returns whether @f has stored a lease or a change since the parting, and @rival is known to have
+ * stored none. */
+static bool is_only_one_used(const struct fence *f, const struct fence *rival)
+{
+    const int64_t parted_ms = parting_ms(f, rival);
+
+    return f->used_at.ms > parted_ms && rival->used_at.ms != 0 && rival->used_at.ms <= parted_ms;
+}
+
 /* Returns whether the cluster of @a goes on serving, rather than its rival @b. An operator's
- * decisions count first, then the served time, and then the higher cluster id. */
+ * decisions count first, then whether only one was used, then the served time, and then the higher
+ * cluster id. */
 static bool prevails(const struct fence *a, const struct fence *b)
 {
     if (a->n_choices != b->n_choices) {
@@ -148,6 +183,9 @@ static bool prevails(const struct fence *a, const struct fence *b)
     }
     if (has_removed(a, b) || has_removed(b, a)) {
         return has_removed(a, b);
+    }
+    if (is_only_one_used(a, b) || is_only_one_used(b, a)) {
+        return is_only_one_used(a, b);
     }
 
     const int64_t lead_ms = credit_ms(a, b) - credit_ms(b, a);
@@ -169,7 +207,8 @@ static bool is_fenced(const struct fence *old, const struct fence *successor)
 {
     const int64_t apart_ms = served_apart_ms(old, successor);
 
-    if (!is_replaced(old, successor)) {
+    if (!is_replaced(old, successor) ||
+        (is_only_one_used(old, successor) && prevails(old, successor))) {
         return false;
     }
     if (old->state == FENCE_SERVING) {

@@ -366,6 +366,16 @@ static int apply_with_undo(const struct apply_context *a, struct result *result)
     return r == 0 ? undo_end(&recorded, result) : r;
 }
 
+/* Returns whether @c stores a lease or an operator's change, unlike the cluster's own upkeep. */
+static bool is_use(const struct command *c)
+{
+    const enum command_kind kind = c->kind;
+
+    return kind == COMMAND_BIND || kind == COMMAND_BIND6 || kind == COMMAND_REGISTER6 ||
+           kind == COMMAND_PUT_SETTINGS || kind == COMMAND_RAISE_LEVEL ||
+           (c->author.n > 0 && kind != COMMAND_PUT_EVENT);
+}
+
 /* Applies a command, unless the feature level or its API token forbids it. If @is_first is false,
  * the command is a duplicate, and only its result is reconstructed. */
 static int apply_admitted(const struct apply_context *a, bool is_first, struct result *result)
@@ -385,6 +395,10 @@ static int apply_admitted(const struct apply_context *a, bool is_first, struct r
 
     const int r = undo_is_kept(a) ? apply_with_undo(a, result) : apply_audited(a, dispatch, result);
 
+    if (result->outcome == OUTCOME_DONE && is_use(a->c) &&
+        levels_has(&a->s->levels, FEATURE_LAST_USE, a->index + 1)) {
+        a->s->meta.used_at = a->now;
+    }
     return r == 0 ? listed_follow_watched(a) : r;
 }
 

@@ -32,6 +32,7 @@ struct image_header {
     uint64_t applied_index, term;
     struct instant cluster_time;
     int64_t wall_offset_ms; /* wall time minus cluster time; from FEATURE_STEADY_TIME on */
+    struct instant used_at; /* see store_used_at(); from FEATURE_LAST_USE on */
     struct digest digest;
     bool has_lent_spares; /* see store_pin_note_lent_spares() */
 };

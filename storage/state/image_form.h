@@ -13,7 +13,7 @@
 #define IMAGE_MAGIC "leaseimg"
 
 constexpr int IMAGE_FORMAT = 2;
-constexpr int IMAGE_HEADER_MAX = 8 + 2 + 2 + 2 + CLUSTER_NAME_MAX + 7 * 8;
+constexpr int IMAGE_HEADER_MAX = 8 + 2 + 2 + 2 + CLUSTER_NAME_MAX + 8 * 8;
 constexpr int IMAGE_CHECKSUM = 8;
 constexpr int IMAGE_SEALED_MAGIC = 0x502a4d18; /* of zstd's first kind of skippable frame */
 constexpr int IMAGE_PART_SHIFT = 24;           /* an enum image_part is added to its first byte */

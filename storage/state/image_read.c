@@ -64,7 +64,8 @@ static int read_header(struct bytes image, struct image_header *ret_header, stru
     h.digest.high = reader_u64(&r);
     h.digest.low = reader_u64(&r);
     h.wall_offset_ms = h.level >= LEVEL_OF_STEADY_TIME ? (int64_t)reader_u64(&r) : 0;
-    if (!is_ours || r.overrun || format == 0 || h.cluster_time.ms < 0) {
+    h.used_at.ms = h.level >= LEVEL_OF_LAST_USE ? (int64_t)reader_u64(&r) : 0;
+    if (!is_ours || r.overrun || format == 0 || h.cluster_time.ms < 0 || h.used_at.ms < 0) {
         return IMAGE_MALFORMED;
     }
     h.has_lent_spares = r.rest.n > FRAME_DESCRIPTOR_AT &&

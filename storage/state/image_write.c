@@ -83,6 +83,9 @@ static int write_header(struct image_writer *w, const struct image_header *h)
     if (h->level >= LEVEL_OF_STEADY_TIME) {
         writer_u64(&to, (uint64_t)h->wall_offset_ms);
     }
+    if (h->level >= LEVEL_OF_LAST_USE) {
+        writer_u64(&to, (uint64_t)h->used_at.ms);
+    }
     ensure(!to.overrun);
     w->n_out += to.n;
     return 0;

@@ -57,7 +57,7 @@ int state_clear(struct store *s)
     s->meta.cluster_id = 0;
     s->meta.applied_index = 0;
     s->meta.term = 0;
-    s->meta.cluster_time = (struct instant){};
+    s->meta.cluster_time = s->meta.used_at = (struct instant){};
     return 0;
 }
 
@@ -92,6 +92,7 @@ static int load_meta(struct store *s, struct digest *ret_digest)
         s->meta.term = (uint64_t)db_column_integer(s->db, q, 4);
         s->meta.cluster_time.ms = db_column_integer(s->db, q, 5);
         *ret_digest = read_digest(db_column_bytes(s->db, q, 6));
+        s->meta.used_at.ms = db_column_integer(s->db, q, 7);
         if (s->meta.cluster_id != 0) {
             digest_cluster_id(&s->meta.digest, DIGEST_ADD, s->meta.cluster_id);
         }

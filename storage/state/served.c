@@ -4,6 +4,11 @@
 
 /* Keeps the served time in memory, in the database and in the digest. */
 
+struct instant store_used_at(const struct store *s)
+{
+    return s->meta.used_at;
+}
+
 int64_t store_served_ms(const struct store *s)
 {
     return s->meta.cluster_time.ms - s->idle.ms;

@@ -148,6 +148,7 @@ static int write_parts(struct writing *w)
         .term = s->meta.term,
         .cluster_time = s->meta.cluster_time,
         .wall_offset_ms = wall_offset(&s->wall),
+        .used_at = s->meta.used_at,
         .digest = stored,
         .has_lent_spares = w->pin->has_lent_spares,
     };
@@ -336,6 +337,7 @@ static int replace(struct store *s, struct image_reader *from, const struct imag
         s->meta.applied_index = header->applied_index;
         s->meta.term = header->term;
         s->meta.cluster_time = header->cluster_time;
+        s->meta.used_at = header->used_at;
         s->meta.digest = header->digest;
         r = state_put_meta(s);
         s->meta.digest = (struct digest){ 0, 0 }; /* state_load() recomputes it */

@@ -494,6 +494,7 @@ int state_put_meta(struct store *s)
     db_bind_integer(s->db, STATEMENT_META_UPDATE, 3, (int64_t)s->meta.term);
     db_bind_integer(s->db, STATEMENT_META_UPDATE, 4, s->meta.cluster_time.ms);
     bind_digest(s, STATEMENT_META_UPDATE, 5, s->meta.digest, buffer);
+    db_bind_integer(s->db, STATEMENT_META_UPDATE, 6, s->meta.used_at.ms);
     return db_run(s->db, STATEMENT_META_UPDATE);
 }
 

@@ -42,6 +42,7 @@ struct meta {
     uint64_t applied_index, term;
     struct instant cluster_time;
     struct digest digest;
+    struct instant used_at; /* see store_used_at() */
 };
 
 /* The host and port at which a node's peers reach it, as text. */

@@ -1,6 +1,6 @@
 -- The state of the examples of docs/SQL.md and deploy/examples/queries.sql, at 2026-03-02 12:00:00 UTC.
 -- tests/lint/check_sql reads it. 3232235776 is 192.168.1.0, 169082880 is 10.20.0.0; 1772452800000 is that moment.
-INSERT INTO meta VALUES (1, 'office', 2, 81985529216486895, 91522, 7, 1772452800000, x'9f3c2a7711aa40cc8e0d5b6f21c4d3e7');
+INSERT INTO meta VALUES (1, 'office', 2, 81985529216486895, 91522, 7, 1772452800000, x'9f3c2a7711aa40cc8e0d5b6f21c4d3e7', 0);
 INSERT INTO network VALUES (1, 'lan'), (2, 'guest');
 INSERT INTO subnet VALUES (3232235776, 1, 24), (169082880, 2, 22);
 INSERT INTO pool VALUES (1, 3232235776, 3232235876, 3232235885), (2, 169082880, 169082890, 169083642);

@@ -85,6 +85,9 @@ static struct fence fence_of_node(const struct node *n)
 {
     struct fence f = replica_fence(n->replica);
 
+    /* The stories expect the last survivor to go on, even if no client has reached it yet.
+     * unit.fence_orders has those in which it must not. */
+    f.used_at = (struct instant){};
     if (is_broken(BREAK_BOOT_DECIDES)) {
         f.served_ms = f.logged_ms = INT64_MAX / 4 + n->world->queue.now - n->started_at;
     }

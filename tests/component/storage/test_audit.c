@@ -4,6 +4,7 @@
 #include "proto/block_changes.h"
 #include "proto/settings_codec.h"
 #include "storage/state/recluster.h"
+#include "storage/state/served.h"
 #include "storage/state/state.h"
 #include "storage/store_backup.h"
 #include "support/dir.h"
@@ -137,14 +138,17 @@ static struct command remove_token(const char *name)
 static void assert_survives(void)
 {
     const struct digest digest = store_digest(store);
+    const struct instant used_at = store_used_at(store);
     struct store *copy = new_store(dir, "copy.db");
 
     copy_store(copy, store);
     assert_true(digest_equal(store_digest(copy), digest));
+    assert_int_equal(store_used_at(copy).ms, used_at.ms);
     (void)store_free(copy);
     store = store_free(store);
     store = new_store(dir, "leases.db");
     assert_true(digest_equal(store_digest(store), digest));
+    assert_int_equal(store_used_at(store).ms, used_at.ms);
 }
 
 static void prune(void)
@@ -612,6 +616,27 @@ TEST(a_backup_has_no_tokens_and_can_be_restored)
     free(image);
     (void)store_pin_free(pin);
     (void)store_free(restored);
+}
+
+TEST(a_lease_and_a_change_are_a_use_of_the_cluster_but_upkeep_and_a_refusal_are_not)
+{
+    begin(LEVEL_HIGHEST);
+    now.ms++;
+    bind();
+    assert_int_equal(store_used_at(store).ms, START + 1);
+    now.ms++;
+    assert_int_equal(apply_as("ops", label("desk")), OUTCOME_DONE);
+    now.ms++;
+    assert_int_equal(apply_as("ops", remove_token("none")), OUTCOME_UNKNOWN);
+    prune();
+    assert_int_equal(store_used_at(store).ms, START + 2);
+}
+
+TEST(no_use_is_recorded_below_its_feature_level)
+{
+    begin(LEVEL_OF_LAST_USE - 1);
+    bind();
+    assert_int_equal(store_used_at(store).ms, 0);
 }
 
 TEST(the_digest_covers_the_hash_of_a_token)

@@ -10,6 +10,7 @@ constexpr int RIVAL = 15;
 constexpr int OTHER = 17;
 constexpr int OLD_DIR = 200;
 constexpr int PARTED_MS = 3600000;
+constexpr int PARTED_AT = 9000000; /* cluster time */
 
 #define AT_PARTING .state = FENCE_WAITING, .logged_ms = PARTED_MS, .served_ms = PARTED_MS
 
@@ -19,13 +20,13 @@ static const struct fence old = { .node = 2, .cluster_id = OLD, AT_PARTING };
 static const struct fence successor = { .node = 1,
                                         .cluster_id = NEW,
                                         .n_replaced = 1,
-                                        .replaced = { { OLD, 1, PARTED_MS } },
+                                        .replaced = { { OLD, 1, PARTED_MS, PARTED_AT } },
                                         .lineage = &lineage,
                                         AT_PARTING };
 static const struct fence rival = { .node = 3,
                                     .cluster_id = RIVAL,
                                     .n_replaced = 1,
-                                    .replaced = { { OLD, 3, PARTED_MS } },
+                                    .replaced = { { OLD, 3, PARTED_MS, PARTED_AT } },
                                     AT_PARTING };
 
 static struct fence in_state(struct fence f, enum fence_state state)
@@ -48,6 +49,13 @@ static struct fence standing_back(struct fence f)
 static struct fence after(int64_t minutes, struct fence f)
 {
     f.logged_ms = f.served_ms = PARTED_MS + minutes * 60000;
+    return f;
+}
+
+/* Has @f store its last lease so long after the parting. */
+static struct fence used(int64_t ms, struct fence f)
+{
+    f.used_at.ms = PARTED_AT + ms;
     return f;
 }
 
@@ -118,7 +126,7 @@ TEST(a_second_recovery_replaces_the_first_and_is_a_rival_of_its_rival)
     struct fence second = successor;
 
     second.cluster_id = OTHER;
-    second.replaced[second.n_replaced++] = (struct peer_replaced){ NEW, 1, PARTED_MS };
+    second.replaced[second.n_replaced++] = (struct peer_replaced){ NEW, 1, PARTED_MS, PARTED_AT };
     expect(second, FENCE_GO_ON, successor, FENCE_REPLACED);
     expect(second, FENCE_GO_ON, old, FENCE_REPLACED);
     expect(second, FENCE_STAND_BACK, after(1, rival), FENCE_GO_ON);
@@ -146,6 +154,47 @@ TEST(an_old_node_without_quorum_is_fenced_unless_its_cluster_is_ahead_and_may_be
     expect(after(306, successor), FENCE_GO_ON, after(300, old), FENCE_REPLACED);
     expect(successor, FENCE_UNDECIDED, after(5, old), FENCE_GO_ON);
     expect(successor, FENCE_GO_ON, after(5, in_state(old, FENCE_ALONE)), FENCE_REPLACED);
+}
+
+TEST(a_side_that_has_stored_nothing_since_the_parting_beats_none_that_has)
+{
+    const struct fence idle = used(0, after(60, successor)), busy = used(1, after(1, old));
+
+    expect(idle, FENCE_STAND_BACK, serving(busy), FENCE_GO_ON);
+    expect(idle, FENCE_UNDECIDED, busy, FENCE_GO_ON);
+    expect(idle, FENCE_UNDECIDED, in_state(busy, FENCE_ALONE), FENCE_GO_ON);
+    expect(idle, FENCE_STAND_BACK, used(1, rival), FENCE_GO_ON);
+    expect(used(1, successor), FENCE_GO_ON, used(0, after(60, serving(old))), FENCE_STAND_BACK);
+}
+
+TEST(the_time_decides_if_both_or_neither_have_stored_something_or_one_does_not_tell)
+{
+    const struct fence ahead = after(60, successor), behind = after(1, serving(old));
+
+    expect(used(1, ahead), FENCE_GO_ON, used(2, behind), FENCE_STAND_BACK);
+    expect(used(-1, ahead), FENCE_GO_ON, used(0, behind), FENCE_STAND_BACK);
+    expect(ahead, FENCE_GO_ON, used(1, behind), FENCE_STAND_BACK);
+}
+
+TEST(two_survivors_have_parted_where_the_shorter_log_ends)
+{
+    struct fence later = used(5, rival), second = used(5, after(60, successor));
+
+    later.replaced[0].parted_ms += 9;
+    expect(used(0, after(60, successor)), FENCE_STAND_BACK, later, FENCE_GO_ON);
+
+    second.cluster_id = OTHER;
+    second.replaced[second.n_replaced++] =
+        (struct peer_replaced){ NEW, 1, PARTED_MS, PARTED_AT + 9 };
+    expect(second, FENCE_UNDECIDED, used(10, after(1, successor)), FENCE_GO_ON);
+}
+
+TEST(an_unused_node_that_an_operator_has_chosen_still_fences)
+{
+    struct fence chosen = used(0, successor);
+
+    chosen.n_choices++;
+    expect(chosen, FENCE_GO_ON, used(1, after(1, old)), FENCE_REPLACED);
 }
 
 TEST(what_an_operator_has_decided_outranks_the_time)

@@ -7,15 +7,18 @@
 #include "support/test.h"
 
 /*
- * Checks three rules for rivals over all short stories that follow a recovery:
+ * Checks four rules for rivals over all short stories that follow a recovery:
  * 1. When they meet, in any order, exactly one side goes on serving.
  * 2. A side that was off or paused for hours never beats one that served those hours with quorum.
  * 3. A mistaken recovery never costs a majority that kept serving its data.
+ * 4. A side that has stored no lease and no change since the parting never beats one that has. This
+ *    goes before rules 2 and 3.
  *
  * The verdicts are those of fence_judge(). The nodes around it are a model, whose logs lag as far
  * as they can. Each story ends with all nodes running and meeting until nothing changes. Rule 2
  * does not apply if each side has served for hours alone, and neither 2 nor 3 once an old node has
- * run without quorum for hours. The comparison of version 0.9.0 is a planted bug.
+ * run without quorum for hours. A node that has stored a lease does not lose it with its database.
+ * The comparisons of versions 0.9.0 and 0.10.0 are planted bugs.
  */
 constexpr int NODES_MAX = 5;
 constexpr int OLD = 9; /* the id of the first cluster; a successor has the number of its survivor */
@@ -30,7 +33,9 @@ constexpr int STEPS_MAX = 10;
 
 enum power { RUNNING, PAUSED, OFF };
 
-enum rule { ONE_SIDE = 1, HOURS_COUNT = 2, MAJORITY_KEPT = 4 };
+enum rule { ONE_SIDE = 1, HOURS_COUNT = 2, MAJORITY_KEPT = 4, USE_COUNTS = 8 };
+
+enum version { PRESENT, VERSION_0_9_0, VERSION_0_10_0 };
 
 /* All members are of one size, so that a state has no padding and can be hashed. */
 struct node {
@@ -38,6 +43,7 @@ struct node {
     int32_t power, state;
     int32_t served_ms, logged_ms, proven_ms; /* in memory, in its database, and without that */
     int32_t parted_ms;                       /* of a survivor */
+    int32_t is_used;                         /* it has a lease from after the parting */
     int32_t outranked_by;                    /* a bit for each node */
     /* What only 0.9.0 looks at: */
     int32_t time_ms, unbroken_ms, unheard, lacks_database;
@@ -49,12 +55,13 @@ struct site {
     int32_t
         served_alone[OLD + 1]; /* by cluster: a bit for each that missed hours which it served */
     int32_t old_has_hours, old_missed_ms, old_is_excused;
+    int32_t used; /* a bit for each cluster that has stored a lease since the parting */
 };
 
 static struct {
-    bool is_planted;
+    enum version version;
     uint64_t *seen;
-    unsigned n_states, broken, n_judged[MAJORITY_KEPT + 1];
+    unsigned n_states, broken, n_judged[USE_COUNTS + 1];
     char steps[STEPS_MAX][40];
     unsigned n_steps;
 } search;
@@ -71,10 +78,11 @@ static struct fence fence_of_node(const struct site *s, int i)
         .node = (uint32_t)i,
         .cluster_id = (uint64_t)n->cluster,
         .n_replaced = n->cluster != OLD && n->state != FENCE_STANDS_BACK,
-        .replaced = { { OLD, (uint32_t)i, (uint64_t)n->parted_ms } },
+        .replaced = { { OLD, (uint32_t)i, (uint64_t)n->parted_ms, BEGIN_MS } },
         .state = (enum fence_state)n->state,
         .logged_ms = n->logged_ms,
         .served_ms = n->served_ms,
+        .used_at = { search.version == PRESENT ? BEGIN_MS + n->is_used : 0 },
     };
 }
 
@@ -122,7 +130,7 @@ static struct fence_verdict judge(const struct site *s, int a, int b)
     const struct fence self = fence_of_node(s, a), peer = fence_of_node(s, b);
     struct peer_hello hello = { .node = peer.node, .cluster_id = peer.cluster_id };
 
-    if (search.is_planted) {
+    if (search.version == VERSION_0_9_0) {
         return (struct fence_verdict){ order_in_090(&s->nodes[a], &s->nodes[b]),
                                        order_in_090(&s->nodes[b], &s->nodes[a]) };
     }
@@ -146,7 +154,7 @@ static void obey(struct node *n, int peer, enum fence_order order, bool has_held
     n->outranked_by &= ~(1 << peer);
     if (order == FENCE_REPLACED) {
         *n = (struct node){ .cluster = 0 };
-    } else if (order == FENCE_STAND_BACK && (has_held || search.is_planted)) {
+    } else if (order == FENCE_STAND_BACK && (has_held || search.version == VERSION_0_9_0)) {
         *n = (struct node){ .cluster = n->cluster, .state = FENCE_STANDS_BACK };
     } else if (order == FENCE_STAND_BACK && n->state != FENCE_STANDS_BACK) {
         n->outranked_by |= 1 << peer;
@@ -214,6 +222,7 @@ static void serve(struct site *s, int members, int32_t ms, int32_t lag_ms)
         if ((members & 1 << i) != 0) {
             best.served_ms = later(best.served_ms, s->nodes[i].served_ms);
             best.logged_ms = later(best.logged_ms, s->nodes[i].logged_ms);
+            best.is_used |= s->nodes[i].is_used;
             best.time_ms = later(best.time_ms, s->nodes[i].time_ms);
             best.unbroken_ms = later(best.unbroken_ms, s->nodes[i].unbroken_ms);
         }
@@ -225,6 +234,7 @@ static void serve(struct site *s, int members, int32_t ms, int32_t lag_ms)
             n->served_ms = best.served_ms + ms;
             n->logged_ms = later(best.logged_ms + 1, n->served_ms - lag_ms);
             n->proven_ms = later(best.logged_ms, n->logged_ms - lag_ms);
+            n->is_used = best.is_used;
             n->time_ms = best.time_ms + ms;
             n->unbroken_ms = best.unbroken_ms + ms;
             n->unheard = (n->state == FENCE_SERVING ? n->unheard : ~0) & ~members;
@@ -275,6 +285,22 @@ static void pass(struct site *s, int32_t ms)
     } else {
         s->old_missed_ms += s->old_has_hours ? ms : HOURS_MS;
     }
+}
+
+/* Has node @i store a lease. Returns false if it cannot, or has one already. */
+static bool store_lease(struct site *s, int i)
+{
+    struct node *n = &s->nodes[i];
+    const int members = n->cluster == 0 ? 0 : quorum_of(s, n->cluster);
+
+    if ((members & 1 << i) == 0 || n->state != FENCE_SERVING || n->outranked_by != 0 ||
+        n->is_used) {
+        return false;
+    }
+    n->is_used = true;
+    s->used |= 1 << n->cluster;
+    serve(s, members, 0, 0);
+    return true;
 }
 
 /* ---- What happens to a node */
@@ -358,6 +384,12 @@ static bool has_outlasted(const struct site *s, int a, int b)
            !(a == OLD && s->old_is_excused);
 }
 
+/* Returns whether rule 4 puts one of the @others, a bit for each, before @cluster. */
+static bool is_less_used(const struct site *s, int cluster, int others)
+{
+    return (s->used & 1 << cluster) == 0 && (s->used & others) != 0;
+}
+
 static void check(const struct site *before)
 {
     struct site s = *before;
@@ -367,13 +399,17 @@ static void check(const struct site *before)
     expect_rule(ONE_SIDE, __builtin_popcount((unsigned)serving) == 1);
     for (int a = 1; a <= OLD && serving != 0; a++) {
         for (int b = 1; b <= OLD && s.served_alone[a] != 0; b++) {
-            if ((b == OLD || b <= s.n_survivors) && has_outlasted(&s, a, b)) {
+            if ((b == OLD || b <= s.n_survivors) && has_outlasted(&s, a, b) &&
+                !is_less_used(&s, a, 1 << b)) {
                 expect_rule(HOURS_COUNT, winner != b);
             }
         }
     }
-    if (before->old_missed_ms <= MINUTE_MS && !s.old_is_excused) {
+    if (before->old_missed_ms <= MINUTE_MS && !s.old_is_excused && !is_less_used(&s, OLD, ~0)) {
         expect_rule(MAJORITY_KEPT, serving == 1 << OLD);
+    }
+    if (s.used != 0) {
+        expect_rule(USE_COUNTS, (serving & ~s.used) == 0);
     }
 }
 
@@ -422,6 +458,10 @@ static void explore_node(const struct site *s, int i)
         next = *s;
         start(&next, &next.nodes[i], loses_database);
         go_on(&next, loses_database ? "rebuild" : "start", i, 0);
+    }
+    next = *s;
+    if (store_lease(&next, i)) {
+        go_on(&next, "lease", i, 0);
     }
     for (int k = i + 1; k <= s->n_nodes; k++) {
         if (can_meet(s, i, k)) {
@@ -479,7 +519,7 @@ static void tell_stories(int n_nodes, int n_survivors, int n_steps, int32_t miss
 }
 
 /* Returns the rules that some story breaks. */
-static unsigned search_all(bool is_planted, int n_steps)
+static unsigned search_all(enum version version, int n_steps)
 {
     static const struct {
         int n_nodes, n_survivors, n_fewer_steps;
@@ -493,7 +533,7 @@ static unsigned search_all(bool is_planted, int n_steps)
     };
 
     memset(&search, 0, sizeof search);
-    search.is_planted = is_planted;
+    search.version = version;
     search.seen = calloc(SEEN_SLOTS, sizeof *search.seen);
     assert_non_null(search.seen);
     for (unsigned i = 0; i < sizeof sites / sizeof *sites; i++) {
@@ -506,22 +546,29 @@ static unsigned search_all(bool is_planted, int n_steps)
     }
     free(search.seen);
     (void)printf(
-        "%u states; rule 2 applies to %u, and rule 3 to %u\n",
+        "%u states; rule 2 applies to %u, rule 3 to %u, and rule 4 to %u\n",
         search.n_states,
         search.n_judged[HOURS_COUNT],
-        search.n_judged[MAJORITY_KEPT]);
+        search.n_judged[MAJORITY_KEPT],
+        search.n_judged[USE_COUNTS]);
     assert_true(search.n_judged[HOURS_COUNT] > 0 && search.n_judged[MAJORITY_KEPT] > 0);
     return search.broken;
 }
 
-TEST(the_three_rules_hold_in_every_order)
+TEST(the_four_rules_hold_in_every_order)
 {
-    assert_int_equal(search_all(false, depth), 0);
+    assert_int_equal(search_all(PRESENT, depth), 0);
 }
 
 TEST(the_comparison_of_0_9_0_breaks_each_of_them)
 {
-    assert_int_equal(search_all(true, 4), ONE_SIDE | HOURS_COUNT | MAJORITY_KEPT);
+    assert_int_equal(
+        search_all(VERSION_0_9_0, 4), ONE_SIDE | HOURS_COUNT | MAJORITY_KEPT | USE_COUNTS);
+}
+
+TEST(the_comparison_of_0_10_0_breaks_the_fourth)
+{
+    assert_int_equal(search_all(VERSION_0_10_0, 3), USE_COUNTS);
 }
 
 int main(int argc, char **argv)
