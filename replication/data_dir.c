@@ -49,8 +49,8 @@
  *   cluster the wait for a crash (PROTOCOL.md); it may be deleted.
  * - `loans`: with `pair-serves-alone`: the run that the next start continues, and the leases that
  *   it gave without quorum. Never restore an older copy.
- * - `birth`: its own birth time, which reveals a copy of the directory; and why the node does not
- *   serve alone. Without it, a copy goes unnoticed.
+ * - `birth`: birth times that reveal a copy of the directory, or files that were put back; and why
+ *   the node does not serve alone. Without it, a copy goes unnoticed.
  * - `backup`: the result of the last `leasehold snapshot rotate`, for the alert `backup-failed`; it
  *   may be deleted.
  * - `backups/`: the node's own daily backups, and their record `backup`; they may be deleted.
