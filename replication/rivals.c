@@ -123,22 +123,19 @@ struct instant replica_claims_since(const struct replica *r)
     return has_claims ? last->since : (struct instant){};
 }
 
-bool replica_knows_idle(const struct replica *r, uint32_t node)
+bool replica_knows_standing_back(const struct replica *r, uint32_t node)
 {
     const int i = index_of(r, node);
 
-    return i >= 0 && is_heard(r, &r->rivals[i]) &&
-           (r->rivals[i].stands_back || r->rivals[i].rival.cluster_id == 0);
+    return i >= 0 && is_heard(r, &r->rivals[i]) && r->rivals[i].stands_back;
 }
 
 bool replica_dismiss(struct replica *r, uint32_t node)
 {
-    const int i = index_of(r, node);
-
-    if (i < 0 || !is_heard(r, &r->rivals[i]) || !r->rivals[i].stands_back) {
+    if (!replica_knows_standing_back(r, node)) {
         return false;
     }
-    r->rivals[i].dismissed_until = instant_add_ms(replica_now(r), DISMISSED_MS);
+    r->rivals[index_of(r, node)].dismissed_until = instant_add_ms(replica_now(r), DISMISSED_MS);
     return true;
 }
 

@@ -38,9 +38,8 @@ unsigned replica_rivals(const struct replica *r, struct rival rivals[MEMBERS_MAX
  */
 struct instant replica_claims_since(const struct replica *r);
 
-/* Returns whether a recent connection attempt has shown that @node stands back, or is in no
- * cluster. */
-bool replica_knows_idle(const struct replica *r, uint32_t node);
+/* Returns whether a recent connection attempt has shown that @node stands back. */
+bool replica_knows_standing_back(const struct replica *r, uint32_t node);
 
 /* Has @node give up its cluster for this one, if it is among replica_rivals(). Returns whether it
  * is. */

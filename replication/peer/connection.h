@@ -60,7 +60,8 @@ struct connection {
     bool lacks_memory;       /* it closes because an arriving message did not fit in memory */
     bool is_unauthenticated; /* accepted, and no valid Hello yet */
     bool closes_when_sent;
-    uint32_t node; /* the peer, as dialled or from its Hello; 0: not known yet */
+    bool lacks_settings; /* one side refuses the other, and the peer has no settings */
+    uint32_t node;       /* the peer, as dialled or from its Hello; 0: not known yet */
     uint64_t incarnation, boot_id, members_index; /* from its Hello */
     uint64_t cluster_id, own_cluster_id; /* of both sides at the Hello; 0: not known then */
     uint64_t opened_at, received_at;     /* uv_now() */

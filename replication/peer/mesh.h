@@ -86,6 +86,7 @@ struct mesh_ops {
     uint64_t (*applied_index)(void *data);              /* nullptr: everything is applied */
     bool (*is_removed)(void *data, uint32_t node);      /* removed for good; may be nullptr */
     unsigned (*level)(void *data);                      /* the feature level; nullptr: the first */
+    bool (*lacks_settings)(void *data);                 /* nullptr: this node has settings */
     void (*receive)(void *data, uint32_t node, const struct peer_message *m);
     void (*receive_raft)(void *data, struct raft_message *m); /* takes ownership of @m's content */
     /* Returns whether commits wait for the disk of @node, as one of the fastest followers. nullptr:
@@ -104,7 +105,8 @@ struct mesh_ops {
     void (*fenced)(void *data, struct rival peer, struct fence_verdict verdict);
     /* Member @node has refused this node, with the reason in @refusal. */
     void (*refused)(void *data, uint32_t node, const struct peer_refusal *refusal);
-    /* A node of another cluster has answered at the address of member @node. May be nullptr. */
+    /* A node of another cluster, which has settings, has answered at the address of member @node.
+     * May be nullptr. */
     void (*foreign)(void *data, uint32_t node);
     void (*fatal)(void *data, const char *reason); /* ends the process; may be nullptr */
 };
@@ -165,6 +167,10 @@ bool mesh_is_up(const struct mesh *m, uint32_t node);
  * Sets *@ret_is_refusal if one node refuses the other.
  */
 const char *mesh_diagnosis(const struct mesh *m, uint32_t node, bool *ret_is_refusal);
+
+/* Returns whether the last refusal for @node concerned a node without settings: one that is new,
+ * wiped or fenced, and so serves nobody. */
+bool mesh_peer_lacks_settings(const struct mesh *m, uint32_t node);
 
 /* Gets the addresses that the other members have advertised, to be saved for the next start. */
 void mesh_peer_addresses(const struct mesh *m, struct mesh_addresses *ret_addresses);

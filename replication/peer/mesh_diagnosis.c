@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "replication/peer/mesh_state.h"
 
 /*
@@ -31,6 +32,17 @@ void mesh_record_refusal(
         transport_peer_address(&c->transport, from, sizeof from),
         why);
     stamp_diagnosis(m, l, true);
+    l->diagnosis.lacks_settings = c->lacks_settings;
+}
+
+bool mesh_peer_lacks_settings(const struct mesh *m, uint32_t node)
+{
+    FOREACH(l, m->links, m->n_links) {
+        if (l->node == node) {
+            return l->diagnosis.lacks_settings;
+        }
+    }
+    return false;
 }
 
 /* Logs the reason once per outage of the member. */

@@ -23,10 +23,16 @@ static void report_fenced(const struct mesh *m, struct rival peer, struct fence_
     }
 }
 
-/* Any host can dial this node, so only the answer at the member's own address counts. */
+bool mesh_lacks_settings(const struct mesh *m)
+{
+    return m->ops.lacks_settings != nullptr && m->ops.lacks_settings(m->ops.data);
+}
+
+/* Any host can dial this node, so only the answer at the member's own address counts. A node
+ * without settings has given out no address. */
 void mesh_report_foreign(const struct mesh *m, const struct link *l, const struct connection *c)
 {
-    if (m->ops.foreign != nullptr && c->is_dialler) {
+    if (m->ops.foreign != nullptr && c->is_dialler && !c->lacks_settings) {
         m->ops.foreign(m->ops.data, l->node);
     }
 }
@@ -93,6 +99,7 @@ static void refuse(
     struct peer_message message = { .kind = PEER_REFUSAL, .refusal = *refusal };
     struct link *l = mesh_link(m, node);
 
+    message.refusal.lacks_settings = mesh_lacks_settings(m);
     m->counters.refused_hellos++;
     mesh_log_refusal(m, l, c, refusal->reason, false);
     if (l != nullptr && c->is_dialler) {
@@ -218,6 +225,7 @@ static void receive_hello(struct mesh *m, struct connection *c, const struct pee
     char reason[PEER_REFUSAL_MAX];
     int r = check_hello(m, c, l, h, reason);
 
+    c->lacks_settings = r != 0 && h->cluster_id == 0;
     if (r == HANDSHAKE_FENCED && !c->is_dialler && h->level == HANDSHAKE_LEVEL_MIN) {
         /* Version 0.9.0 compares rival clusters differently. So that all nodes agree, such a peer
          * gets our Hello and decides for both. Its Refusal brings the verdict. */
@@ -294,11 +302,12 @@ void mesh_greeting(struct mesh *m, struct connection *c, const struct peer_messa
 }
 
 void mesh_refused(
-    struct mesh *m, struct link *l, const struct connection *c, const struct peer_refusal *refusal)
+    struct mesh *m, struct link *l, struct connection *c, const struct peer_refusal *refusal)
 {
     const struct fence_verdict verdict = fence_read_refusal(refusal);
     const uint64_t own_id = m->ops.cluster_id(m->ops.data);
 
+    c->lacks_settings = refusal->lacks_settings;
     mesh_log_refusal(m, l, c, refusal->reason, true);
     l->is_refused = true;
     l->dial_at = uv_now(m->config.loop) + MESH_REFUSED_RETRY_MS;

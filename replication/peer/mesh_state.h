@@ -22,9 +22,10 @@ struct failed_send {
 struct diagnosis {
     char text[PEER_REFUSAL_MAX + 2 * MEMBER_ADDRESS_MAX];
     bool is_refusal;
-    uint64_t at;    /* uv_now() */
-    uint64_t since; /* uv_now() when the peer was lost or added */
-    bool is_logged; /* logged since then */
+    bool lacks_settings; /* the peer of that refusal */
+    uint64_t at;         /* uv_now() */
+    uint64_t since;      /* uv_now() when the peer was lost or added */
+    bool is_logged;      /* logged since then */
 };
 
 constexpr int MERGED_MAX = 32; /* entries, and libraft messages, merged into one message */
@@ -165,11 +166,12 @@ void mesh_check_address(struct mesh *m, uint64_t now);
 
 /* mesh_greet.c: the exchange of Hello messages */
 void mesh_greet(void *data, struct connection *c); /* sends Hello to a dialled peer */
+bool mesh_lacks_settings(const struct mesh *m);    /* this node does */
 /* Tells the owner that a node of another cluster has answered at the address of @l. */
 void mesh_report_foreign(const struct mesh *m, const struct link *l, const struct connection *c);
 /* Handles a Refusal from the peer of @l. */
 void mesh_refused(
-    struct mesh *m, struct link *l, const struct connection *c, const struct peer_refusal *refusal);
+    struct mesh *m, struct link *l, struct connection *c, const struct peer_refusal *refusal);
 
 void mesh_greeting(struct mesh *m, struct connection *c, const struct peer_message *message);
 /* Returns whether this node has joined a cluster since the Hello of @c, and the peer may be of

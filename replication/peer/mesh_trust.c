@@ -36,6 +36,7 @@ void mesh_tls_failed(void *data, struct connection *c, int outcome)
         reason = reason[0] != '\0' ? reason : "it does not speak our protocol";
         break;
     }
+    c->lacks_settings = c->state != CONNECTION_UP && transport_lacks_settings(&c->transport);
     mesh_log_refusal(m, l, c, bytes_of_text(reason), outcome == TLS_ALERTED);
     if (l != nullptr) {
         l->dial_at = uv_now(m->config.loop) + MESH_REFUSED_RETRY_MS;
@@ -113,6 +114,7 @@ void mesh_trust_tick(struct mesh *m)
     if (m->config.tls == nullptr) {
         return;
     }
+    tls_set_lacks_settings(m->config.tls, mesh_lacks_settings(m));
     if (now >= m->certificates_at) {
         m->certificates_at = now + MESH_CERTIFICATES_MS;
         (void)tls_refresh(m->config.tls); /* logs a failure, and keeps the old certificates */

@@ -108,6 +108,7 @@ static const BIO_METHOD *memory_method(void)
 
 int tls_session_new(struct tls_session **ret_session, struct tls *t, uint32_t node)
 {
+    const struct bytes alpn = bytes_of_text(TLS_NO_SETTINGS_ALPN);
     const BIO_METHOD *method = memory_method();
     struct tls_session *s = calloc(1, sizeof *s);
     BIO *bio = method == nullptr ? nullptr : BIO_new(method);
@@ -116,7 +117,8 @@ int tls_session_new(struct tls_session **ret_session, struct tls *t, uint32_t no
         *s = (struct tls_session){ .tls = t, .expected = node, .generation = t->generation };
         s->ssl = SSL_new(t->context);
     }
-    if (s == nullptr || s->ssl == nullptr || bio == nullptr) {
+    if (s == nullptr || s->ssl == nullptr || bio == nullptr ||
+        (node != 0 && SSL_set_alpn_protos(s->ssl, alpn.at, (unsigned)alpn.n) != 0)) {
         (void)BIO_free(bio);
         (void)tls_session_free(s);
         return ERR_NOMEM;

@@ -25,6 +25,9 @@ struct roster;
 struct x509_st;
 
 #define TLS_GUEST_ALPN "\016leasehold-join" /* a guest's list of protocols (RFC 7301) */
+/* A node offers this protocol when it dials, and only a node without settings selects it. So that
+ * is known even of a peer whose certificate is refused, and which never gets to send a message. */
+#define TLS_NO_SETTINGS_ALPN "\025leasehold-no-settings"
 
 constexpr int TLS_PATH_MAX = 1024;
 constexpr int TLS_READ_BUFFER_SIZE = 64 * 1024; /* ciphertext per read */
@@ -69,6 +72,9 @@ struct tls *tls_destroy(struct tls *t); /* free all its sessions first */
  * written once under wrong clocks would expire all certificates.
  */
 void tls_set_proven(struct tls *t, struct instant time);
+
+/* Sets what this node tells those that dial it (TLS_NO_SETTINGS_ALPN). */
+void tls_set_lacks_settings(struct tls *t, bool lacks_settings);
 
 /* A peer's public key, seen in a valid certificate, and the notBefore time of that certificate. */
 struct tls_key {
@@ -126,6 +132,8 @@ bool tls_session_is_locked_out(const struct tls_session *s);
 /* Returns whether the peer was refused for a key that no member or CA of this cluster has admitted.
  * A wrong date, a revocation or another node's number does not make it foreign. */
 bool tls_session_is_foreign(const struct tls_session *s);
+/* Returns whether the dialled peer has said that it has no settings. Nothing proves that. */
+bool tls_session_lacks_settings(const struct tls_session *s);
 
 /* Verifies the peer's certificate again, with the current files and time. Returns 0, ERR_NOMEM or
  * TLS_UNTRUSTED. */

@@ -22,6 +22,7 @@ struct tls {
     unsigned generation; /* incremented when our certificate changes */
     struct instant valid_until;
     struct instant proven; /* see tls_set_proven() */
+    bool lacks_settings;   /* see tls_set_lacks_settings() */
     struct log_limit expiry_limit;
     bool has_expired; /* our own certificate, at the last check */
     struct tls_keys keys;

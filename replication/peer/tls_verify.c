@@ -308,17 +308,26 @@ static int verify_peer(X509_STORE_CTX *x, void *data)
     return on_verify(error == X509_V_OK, x);
 }
 
-/* Treats the peer as a guest if it offers just the ALPN protocol for joining. */
+void tls_set_lacks_settings(struct tls *t, bool lacks_settings)
+{
+    t->lacks_settings = lacks_settings;
+}
+
+/* Treats the peer as a guest if it offers just the ALPN protocol for joining, and tells a node if
+ * this one has no settings. */
 /* NOLINTNEXTLINE(readability-function-size): OpenSSL's signature */
 static int on_alpn(
     SSL *ssl, const uint8_t **ret_name, uint8_t *ret_n, const uint8_t *list, unsigned n, void *)
 {
     struct tls_session *s = SSL_get_app_data(ssl);
+    const struct bytes offered = bytes_of(list, n);
 
-    if (!bytes_equal(bytes_of(list, n), bytes_of_text(TLS_GUEST_ALPN))) {
+    if (s->tls->roster != nullptr && bytes_equal(offered, bytes_of_text(TLS_GUEST_ALPN))) {
+        s->is_guest = true;
+    } else if (
+        !s->tls->lacks_settings || !bytes_equal(offered, bytes_of_text(TLS_NO_SETTINGS_ALPN))) {
         return SSL_TLSEXT_ERR_NOACK;
     }
-    s->is_guest = true;
     *ret_n = list[0];
     *ret_name = list + 1;
     return SSL_TLSEXT_ERR_OK;
@@ -329,8 +338,8 @@ void tls_verify_install(struct tls *t, SSL_CTX *c)
     SSL_CTX_set_verify(c, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, on_verify);
     if (t->roster != nullptr) {
         SSL_CTX_set_cert_verify_callback(c, verify_peer, t);
-        SSL_CTX_set_alpn_select_cb(c, on_alpn, nullptr);
     }
+    SSL_CTX_set_alpn_select_cb(c, on_alpn, nullptr);
 }
 
 const X509 *tls_session_guest(const struct tls_session *s)
@@ -346,6 +355,15 @@ bool tls_session_is_locked_out(const struct tls_session *s)
 bool tls_session_is_foreign(const struct tls_session *s)
 {
     return s->is_foreign;
+}
+
+bool tls_session_lacks_settings(const struct tls_session *s)
+{
+    const uint8_t *name = nullptr;
+    unsigned n = 0;
+
+    SSL_get0_alpn_selected(s->ssl, &name, &n);
+    return s->expected != 0 && n > 0; /* it was offered no other protocol */
 }
 
 int tls_session_check(struct tls_session *s)

@@ -302,6 +302,11 @@ bool transport_is_foreign(const struct transport *t)
     return t->session != nullptr && tls_session_is_foreign(t->session);
 }
 
+bool transport_lacks_settings(const struct transport *t)
+{
+    return t->session != nullptr && tls_session_lacks_settings(t->session);
+}
+
 bool transport_is_locked_out(const struct transport *t)
 {
     return t->session != nullptr && tls_session_is_locked_out(t->session);

@@ -87,6 +87,7 @@ const char *transport_reason(const struct transport *t);
 bool transport_is_outdated(const struct transport *t);
 bool transport_has_expired(const struct transport *t);            /* tls_session_has_expired() */
 bool transport_is_foreign(const struct transport *t);             /* tls_session_is_foreign() */
+bool transport_lacks_settings(const struct transport *t);         /* tls_session_lacks_settings() */
 bool transport_is_locked_out(const struct transport *t);          /* tls_session_is_locked_out() */
 const struct x509_st *transport_guest(const struct transport *t); /* tls_session_guest() */
 

@@ -76,6 +76,11 @@ static void refused(void *data, uint32_t, const struct peer_refusal *)
     ((struct pair_node *)data)->n_refusals++;
 }
 
+static bool lacks_settings(void *data)
+{
+    return ((struct pair_node *)data)->lacks_settings;
+}
+
 static void foreign(void *data, uint32_t)
 {
     ((struct pair_node *)data)->n_foreign++;
@@ -155,6 +160,7 @@ void pair_start(unsigned i, uint64_t boot_id, const struct tls_config *tls)
         .peer_changed = peer_changed,
         .refused = refused,
         .foreign = foreign,
+        .lacks_settings = lacks_settings,
         .fatal = fatal,
     };
 

@@ -17,6 +17,7 @@ struct pair_node {
     bool is_ahead_of_peer; /* its commits do not wait for the other node */
     uint64_t known;        /* the incarnation that it expects of the other node; 0: any */
     uint64_t cluster_id;   /* 0: not known yet */
+    bool lacks_settings;
     bool is_closed;
 };
 

@@ -12,6 +12,7 @@ from alerts import kinds
 from api_socket import call
 from browser import Browser
 from conftest import no_crash, usual_lab
+from first_start import Visitor
 from lab import PATIENCE_S, run, wait_for
 from pair import cut_power, have_stock, reunite
 from rawclient import RawClient
@@ -35,6 +36,16 @@ def put_copy_back(lab, node):
     assert wait_for(lambda: pathlib.Path(archive).touch() or os.stat(archive).st_mtime > born + 4), "a node allows for rounding"
     wipe(node)
     run("tar", "-xf", archive, "-C", data_of(node))
+
+
+def put_file_back(node, name):
+    """As `rsync -a` does with a file that has changed since the backup of an hour ago."""
+    present, copy = data_of(node) / name, data_of(node) / "copy"
+    born = (data_of(node) / "birth").stat().st_mtime
+    assert wait_for(lambda: copy.unlink(missing_ok=True) or copy.touch() or copy.stat().st_mtime > born + 4), "a node allows for rounding"
+    shutil.copy(present, copy)
+    os.utime(copy, (born - 3600, born - 3600))
+    copy.replace(present)
 
 
 def restart(node):
@@ -72,7 +83,8 @@ def test_a_copy_waits_for_its_partner_or_for_a_command():
         assert RawClient(lab, desk).obtain(2 * PATIENCE_S) and has_saved(node, 0) and restart(node) is None
 
         node.kill(at_once=True)
-        put_copy_back(lab, node)
+        put_file_back(node, "loans")
+        assert restart(node) == "copy"
         reunite(lab)
         assert has_saved(node, 0)
         cut_power(lab)
@@ -104,6 +116,14 @@ def test_a_node_beside_the_restored_cluster_waits_for_one_button():
         assert RawClient(lab, desk).obtain(2 * PATIENCE_S), "a partner that is wiped, and asks to join, is not foreign"
         other.kill(at_once=True)
         del other.environment["LEASEHOLD_JOIN"]
+
+        wipe(other)
+        os.truncate(other.log, 0)
+        other.start()
+        Visitor(other.namespace, other.address).found(other.log_text)
+        old.wait_until(lambda status: "admitted its key" in json.dumps(status["members"]))
+        assert old.status()["outage"]["old_data"] is None, "a node without settings is not foreign"
+        other.kill(at_once=True)
 
         old.kill(at_once=True)
         wipe(other)

@@ -5,7 +5,7 @@ import signal
 import time
 
 import pytest
-from conftest import equal_rows, no_crash, offline_ca_lab
+from conftest import equal_rows, no_crash, offline_ca_lab, usual_lab
 
 import faults
 from alerts import raised
@@ -232,6 +232,23 @@ def test_fenced_nodes_recover_from_their_kept_data_and_the_survivor_returns():
         take_in(lab, second, first)
         assert equal_rows(lab)
         no_crash(lab)
+
+
+def test_an_old_node_recovers_beside_a_fenced_one():
+    with usual_lab() as lab:
+        first, second, third = lab.nodes.values()
+        client = begin(lab)
+        first.start()
+        make_survivor(first)
+        second.start()
+        assert wait_for(lambda: is_fenced(second))
+        first.kill(at_once=True)
+        third.start()
+        third.wait_until(lambda status: any(m["refused"] for m in status.get("members", [])))
+        make_survivor(third)
+        third.ctl("node", "rejoin", "2")
+        assert wait_for(second.is_ready, 30), second.log_text()[-2000:]
+        assert client.reboot().yiaddr == client.address
 
 
 def test_nodes_that_were_paused_during_a_recovery_ask_before_they_serve():

@@ -564,6 +564,11 @@ TEST(a_refusal_from_another_cluster_shows_a_foreign_node_but_not_one_from_an_emp
         assert_false(has_found_foreign());
     }
     pair_nodes[1].cluster_id = 79;
+    pair_nodes[1].lacks_settings = true;
+    pair_nodes[0].n_refusals = 0;
+    assert_true(pair_run_until(20000, has_reported_refusal));
+    assert_false(has_found_foreign());
+    pair_nodes[1].lacks_settings = false;
     assert_true(pair_run_until(20000, has_found_foreign));
 }
 

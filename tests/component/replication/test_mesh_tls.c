@@ -166,6 +166,29 @@ TEST(a_peer_under_another_ca_is_refused_at_both_ends)
     assert_true(pair_nodes[0].n_foreign > 0);
 }
 
+static bool has_met_one_without_settings(void)
+{
+    return mesh_peer_lacks_settings(pair_nodes[0].mesh, 2);
+}
+
+static bool has_found_foreign(void)
+{
+    return pair_nodes[0].n_foreign > 0;
+}
+
+TEST(a_peer_under_another_ca_is_foreign_only_once_it_has_settings)
+{
+    pair_stop(0);
+    pair_nodes[1].lacks_settings = true;
+    pair_run(2 * MESH_TICK_MS);
+    start_with(0, 2, other_pki);
+    assert_true(pair_run_until(20000, has_met_one_without_settings));
+    assert_false(has_found_foreign());
+    pair_nodes[1].lacks_settings = false;
+    assert_true(pair_run_until(20000, has_found_foreign));
+    assert_false(has_met_one_without_settings());
+}
+
 TEST(plain_tcp_and_tls_do_not_meet)
 {
     pair_stop(0);

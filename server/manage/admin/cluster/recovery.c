@@ -76,15 +76,16 @@ static bool is_refused(struct call *call, const struct admin_sources *sources, u
     const char *trouble = mesh_diagnosis(sources->mesh, node, &is_refusal);
     char name[NODE_NAME_MAX];
 
-    if (!is_refusal || replica_knows_idle(sources->replica, node)) {
+    if (!is_refusal || mesh_peer_lacks_settings(sources->mesh, node) ||
+        replica_knows_standing_back(sources->replica, node)) {
         return false;
     }
     (void)node_name_now(sources, node, name);
     if (replica_is_fenced(sources->replica) || replica_stands_back(sources->replica)) {
         return object(
             call,
-            "%s runs, in another cluster; run there: leasehold node rejoin %u; or stop all "
-            "nodes of that cluster, to give up its data",
+            "%s runs, in another cluster; recover that node if it has no quorum, and run there: "
+            "leasehold node rejoin %u; or stop all nodes of that cluster, to give up its data",
             name,
             sources->config->node);
     }
