@@ -38,8 +38,24 @@ static bool is_among(const uint32_t *nodes, unsigned n, uint32_t node)
     return false;
 }
 
+/* Adds a round number to the @old ones, so that the operator still recognises them. */
+static struct renumbering renumbering_to_nobody(const uint32_t *old, unsigned n)
+{
+    constexpr uint32_t NOBODY = 9000;
+    struct renumbering r = { .n = n };
+
+    for (unsigned i = 0; i < n; i++) {
+        r.at[i] = (struct renumbered){ old[i], old[i] < NOBODY ? NOBODY + old[i] : old[i] };
+    }
+    return r;
+}
+
 struct renumbering thresholds_renumbering_of_restore(const uint32_t *old, unsigned n, uint32_t self)
 {
+    if (self == 0) {
+        return renumbering_to_nobody(old, n);
+    }
+
     struct renumbering r = { .n = 1, .at = { { self, 1 } } };
     uint32_t next = 2;
 

@@ -113,3 +113,21 @@ def test_a_restore_on_the_backup_server_leaves_it_the_backup():
         assert servers_of(lab, lab.add_client("guests", None), 6) == {main.address}
         main.ctl("verify", "--all-nodes")
         no_crash(lab)
+
+
+def test_a_restore_at_a_new_address_guesses_no_role():
+    with usual_lab() as lab:
+        new = lab.nodes.pop(3)
+        lab.start(SETTINGS)
+        main, backup = lab.nodes.values()
+        saved = os.path.join(lab.folder, "backup")
+        main.ctl("snapshot", "save", saved)
+        lab.kill(main, backup)
+        lab.nodes[3] = new
+        wipe(main)
+        new.begin("snapshot", "restore", saved)
+        new.finish()
+        assert wait_for(new.is_ready)
+        join(main, new)
+        assert wait_for(lambda: "no-main-server" in kinds(new)), kinds(new)
+        assert "[{node: 9002, value: 1m}] # the backup" in new.ctl("settings", "show")

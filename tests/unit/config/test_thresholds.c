@@ -73,3 +73,8 @@ TEST(after_a_restore_the_first_node_is_number_1_and_the_others_keep_theirs_if_th
     check_restore(NODES(2, 3, 104), 104, NODES(2, 3, 1));
     check_restore(NODES(4, 5, 6), 5, NODES(2, 1, 3));
 }
+
+TEST(after_a_restore_on_an_unknown_node_no_threshold_is_guessed)
+{
+    check_restore(NODES(1, 2, 104), 0, NODES(9001, 9002, 9104));
+}
