@@ -175,10 +175,8 @@ static void make_own(struct peer_messages *m)
         };
         break;
     case PEER_REFUSAL:
-        out->refusal.reason = words(m, PEER_REFUSAL_MAX);
+        out->refusal = (struct peer_refusal){ .reason = words(m, PEER_REFUSAL_MAX) };
         out->refusal.is_removed = flag(m);
-        out->refusal.order = out->refusal.own_order = 0; /* the union has the last message */
-        out->refusal.cluster_id = 0;
         break;
     case PEER_STATUS:
         out->status = status(m);

@@ -32,6 +32,7 @@ def begin(lab):
     lab.start(network_with_names())
     client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
     client.get()
+    assert equal_rows(lab)  # a survivor that lacks the lease would fence nobody before it has stored one
     lab.kill(*lab.nodes.values())
     return client
 
