@@ -5,10 +5,10 @@
  * The file `birth` in the data directory, which tells a node that its data may be old
  * (docs/internals/PROTOCOL.md, A pair that serves alone).
  *
- * Its first line has the file's own birth time in seconds, or 0 if the file system gives none, and an
- * `enum suspicion`. No program can set a birth time, so in a copy the two times differ. Each start
- * writes a new file, which also shows up a copy from before that start that was written over the
- * present files.
+ * Its first line has the file's own birth time in seconds, or 0 if the file system gives none, and
+ * an `enum suspicion`. No program can set a birth time, so in a copy the two times differ. Each
+ * start writes a new file, which also shows up a copy from before that start that was written over
+ * the present files.
  *
  * A tool like rsync leaves this file alone if it is unchanged, and replaces only the others. So two
  * more lines have the birth times of the files that every new lease changes anyway. Such a file was

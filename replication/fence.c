@@ -50,6 +50,7 @@ struct fence fence_of(const struct store *s, enum fence_state state)
     struct fence f = {
         .cluster_id = store_cluster_id(s),
         .state = state,
+        .lacks_settings = network_map_version(store_map(s)) == 0,
         .logged_ms = store_served_ms(s),
         .served_ms = store_served_ms(s),
         .used_at = store_used_at(s),

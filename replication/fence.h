@@ -9,10 +9,10 @@
  *
  * A recovered cluster names the clusters that it replaces in each Hello (the first message of a
  * peer connection), and their nodes give up their files. But two clusters are rivals if both have
- * replaced the same one, or if a replaced one has gone on serving. If only one has stored a lease or
- * a change since they parted, that one goes on, and otherwise the one that has served longer. These
- * values are in the logs, and so the same for all members. A node of the other stands back: it
- * serves nobody, and keeps its files until an operator recovers it or takes it into the other.
+ * replaced the same one, or if a replaced one has gone on serving. If only one has stored a lease
+ * or a change since they parted, that one goes on, and otherwise the one that has served longer.
+ * These values are in the logs, and so the same for all members. A node of the other stands back:
+ * it serves nobody, and keeps its files until an operator recovers it or takes it into the other.
  */
 
 /* Longer than a host takes to reboot, and than the hosts of a site start apart after a power
@@ -47,6 +47,7 @@ struct fence {
     unsigned n_replaced;
     struct peer_replaced replaced[RECOVERIES_MAX]; /* the clusters that its cluster has replaced */
     enum fence_state state;
+    bool lacks_settings; /* it is new, wiped or fenced, and so no side in any comparison */
     /* how long its cluster had served with quorum, by its last entry (storage/state/served.h) */
     int64_t logged_ms;
     int64_t served_ms;      /* the same, with what its cluster has served since */

@@ -206,11 +206,6 @@ static unsigned level(void *data)
     return store_level(((struct host *)data)->store);
 }
 
-static bool lacks_settings(void *data)
-{
-    return network_map_version(store_map(((struct host *)data)->store)) == 0;
-}
-
 static uint64_t members_index(void *data)
 {
     return replica_members_index(((struct host *)data)->replica);
@@ -750,7 +745,6 @@ static int open_mesh(struct host *h)
         .members_index = members_index,
         .applied_index = applied_index,
         .level = level,
-        .lacks_settings = lacks_settings,
         .is_removed = is_removed,
         .receive = receive,
         .receive_raft = receive_raft,

@@ -86,7 +86,6 @@ struct mesh_ops {
     uint64_t (*applied_index)(void *data);              /* nullptr: everything is applied */
     bool (*is_removed)(void *data, uint32_t node);      /* removed for good; may be nullptr */
     unsigned (*level)(void *data);                      /* the feature level; nullptr: the first */
-    bool (*lacks_settings)(void *data);                 /* nullptr: this node has settings */
     void (*receive)(void *data, uint32_t node, const struct peer_message *m);
     void (*receive_raft)(void *data, struct raft_message *m); /* takes ownership of @m's content */
     /* Returns whether commits wait for the disk of @node, as one of the fastest followers. nullptr:

@@ -25,7 +25,7 @@ static void report_fenced(const struct mesh *m, struct rival peer, struct fence_
 
 bool mesh_lacks_settings(const struct mesh *m)
 {
-    return m->ops.lacks_settings != nullptr && m->ops.lacks_settings(m->ops.data);
+    return own_fence(m).lacks_settings;
 }
 
 /* Any host can dial this node, so only the answer at the member's own address counts. A node

@@ -21,8 +21,8 @@ uint32_t thresholds_new_number(const struct renumbering *r, uint32_t node);
 
 /* Returns the numbers from 1 to @n that the members with the @old ones will have after a restore
  * on @self, which becomes number 1. Each other keeps its number if that is among them, because a
- * witness may have joined between servers. The rest fill the gaps in their order. If @self is 0, for
- * unknown, all get numbers that no node will have. */
+ * witness may have joined between servers. The rest fill the gaps in their order. If @self is 0,
+ * for unknown, all get numbers that no node will have. */
 struct renumbering thresholds_renumbering_of_restore(
     const uint32_t *old, unsigned n, uint32_t self);
 

@@ -76,9 +76,9 @@ static void refused(void *data, uint32_t, const struct peer_refusal *)
     ((struct pair_node *)data)->n_refusals++;
 }
 
-static bool lacks_settings(void *data)
+static struct fence fence(void *data)
 {
-    return ((struct pair_node *)data)->lacks_settings;
+    return (struct fence){ .lacks_settings = ((struct pair_node *)data)->lacks_settings };
 }
 
 static void foreign(void *data, uint32_t)
@@ -160,7 +160,7 @@ void pair_start(unsigned i, uint64_t boot_id, const struct tls_config *tls)
         .peer_changed = peer_changed,
         .refused = refused,
         .foreign = foreign,
-        .lacks_settings = lacks_settings,
+        .fence = fence,
         .fatal = fatal,
     };
 

@@ -42,7 +42,8 @@ def put_file_back(node, name):
     """As `rsync -a` does with a file that has changed since the backup of an hour ago."""
     present, copy = data_of(node) / name, data_of(node) / "copy"
     born = (data_of(node) / "birth").stat().st_mtime
-    assert wait_for(lambda: copy.unlink(missing_ok=True) or copy.touch() or copy.stat().st_mtime > born + 4), "a node allows for rounding"
+    assert wait_for(lambda: copy.touch() or copy.stat().st_mtime > born + 4), "a node allows for rounding"
+    copy.unlink()
     shutil.copy(present, copy)
     os.utime(copy, (born - 3600, born - 3600))
     copy.replace(present)

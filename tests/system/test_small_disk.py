@@ -67,7 +67,7 @@ def test_a_cluster_at_its_limit_is_recovered_and_its_nodes_rejoin(lab):
     apply_settings(lab, SETTINGS)
     visitors, (survivor, *others) = Visitors(lab, 240), lab.nodes.values()
     visitors.until(lambda: history_of(survivor)[0] > 1)
-    assert same_history(lab)
+    assert same_history(lab) and equal_rows(lab)
     history = history_of(survivor)
     lab.kill(*others, at_once=True)  # the events of so many new clients take seconds
     assert wait_for(lambda: subprocess.run([LEASEHOLD, "recover", "--dry-run", "--socket", survivor.socket],
