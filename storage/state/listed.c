@@ -39,7 +39,8 @@ static uint64_t client_of(const struct hold_row *row)
 /* Returns the signature of the lists that the address of @row is on only by its lease; or 0. */
 static uint64_t lists_by_lease(const struct store *s, const struct hold_row *row)
 {
-    if (row == nullptr || hold_row_period(row)->state != LEASE_BOUND) {
+    if (row == nullptr || hold_row_period(row)->state != LEASE_BOUND ||
+        (row->is_ipv6 && row->v6.prefix.length != IP6_BITS)) {
         return 0;
     }
 
@@ -149,15 +150,21 @@ static int watch(void *data, const struct network *n, const struct reservation *
     return 0;
 }
 
-int listed_watch_row(struct store *s, const struct operator_reservation *row)
+int listed_watch_row(
+    struct store *s,
+    const struct operator_reservation *old,
+    const struct operator_reservation *next)
 {
-    return row == nullptr || lists_of(s)->n_lists == 0
+    s->listed_watch.may_list_leases |=
+        next != nullptr && address_lists_of_reservation(lists_of(s), &next->value) != 0;
+    return old == nullptr || lists_of(s)->n_lists == 0
                ? 0
-               : watch(s, operator_reservation_network(s->map, row), &row->value);
+               : watch(s, operator_reservation_network(s->map, old), &old->value);
 }
 
 int listed_watch_all(struct store *s)
 {
+    s->listed_watch.may_list_leases = true;
     return lists_of(s)->n_lists == 0 ? 0 : reservation_walk(s->map, watch, s);
 }
 
@@ -177,18 +184,6 @@ static int follow_reserved(const struct apply_context *a, struct listed_address 
         row.until = lists_by_lease(a->s, &lease) != 0 ? INSTANT_NEVER : row.until;
     }
     return put(a, row);
-}
-
-int listed_follow_watched(const struct apply_context *a)
-{
-    struct listed_watch *w = &a->s->listed_watch;
-    int r = 0;
-
-    for (size_t i = 0; r == 0 && i < w->n; i++) {
-        r = follow_reserved(a, w->at[i]);
-    }
-    w->n = 0;
-    return r;
 }
 
 /* ---- Leases */
@@ -226,6 +221,38 @@ static int follow_lease(
         row.client = client_of(next);
     }
     return put(a, row);
+}
+
+/* Stores a row for each lease of one family whose address is on a list only by that lease. */
+static int follow_all_leases(const struct apply_context *a, bool is_ipv6)
+{
+    struct hold_row lease = { .is_ipv6 = is_ipv6 };
+    int r = 0;
+
+    for (uint64_t cursor = 0; r == 0 && hold_row_next(a->s, &cursor, UINT64_MAX, &lease);) {
+        if (lists_by_lease(a->s, &lease) != 0) {
+            r = follow_lease(a, &lease, &lease);
+        }
+    }
+    return r;
+}
+
+int listed_follow_watched(const struct apply_context *a)
+{
+    struct listed_watch *w = &a->s->listed_watch;
+    const bool may_list_leases = w->may_list_leases && lists_of(a->s)->n_lists > 0;
+    int r = 0;
+
+    for (size_t i = 0; r == 0 && i < w->n; i++) {
+        r = follow_reserved(a, w->at[i]);
+    }
+    w->n = 0;
+    w->may_list_leases = false;
+    if (r != 0 || !may_list_leases) {
+        return r;
+    }
+    r = follow_all_leases(a, false);
+    return r == 0 ? follow_all_leases(a, true) : r;
 }
 
 static bool is_in_use(const struct store *s)

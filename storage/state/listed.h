@@ -13,9 +13,9 @@
  *
  * - A reserved address gets its row when a change of the reservations or settings takes it off its
  *   lists. The row lasts for `reuse-delay`.
- * - The address of any other lease gets its row at the Bind, since a reservation has no index of
- *   the leases that match it. The row lasts for `reuse-delay` beyond the lease, or beyond the first
- *   renewal without the tag. So a tag that comes and goes between two renewals leaves no row.
+ * - The address of any other lease gets its row at the Bind, or when its client gets the tag. A
+ *   reservation has no index of the leases that match it, so such a command goes through them all.
+ *   The row lasts for `reuse-delay` beyond the lease, or beyond the first renewal without the tag.
  *
  * A node that is cut off goes on answering its old lists. The hold of such an address waits for
  * that node, and so the delay begins anew when a hold ends that has waited.
@@ -29,14 +29,19 @@ struct store;
 struct listed_watch {
     struct listed_address *at;
     size_t n, capacity;
+    bool may_list_leases; /* the command may have put running leases on a list */
 };
 
-/* Note the addresses of @row, which may be nullptr, or of all reservations. Call them before these
- * change. */
-[[nodiscard]] int listed_watch_row(struct store *s, const struct operator_reservation *row);
+/* Call these before a reservation changes from @old to @next, either of which may be nullptr, and
+ * before the settings change. */
+[[nodiscard]] int listed_watch_row(
+    struct store *s,
+    const struct operator_reservation *old,
+    const struct operator_reservation *next);
 [[nodiscard]] int listed_watch_all(struct store *s);
 
-/* Stores the rows of the noted addresses that have left their lists. Call it after each command. */
+/* Stores the rows of the reserved addresses that have left their lists, and of the leases that have
+ * come onto one. Call it after each command. */
 [[nodiscard]] int listed_follow_watched(const struct apply_context *a);
 
 /* Follow the change of a lease from @old to @next, either of which may be nullptr. */

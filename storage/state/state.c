@@ -313,7 +313,8 @@ int state_remember_reservation(struct store *s, const struct operator_reservatio
 
 int state_put_reservation(struct store *s, const struct operator_reservation *row)
 {
-    int r = listed_watch_row(s, reservation_table_find(operator_reservations(s->map), row->id));
+    int r =
+        listed_watch_row(s, reservation_table_find(operator_reservations(s->map), row->id), row);
 
     require(s->in_transaction);
     if (r != 0) {
@@ -334,7 +335,7 @@ int state_delete_reservation(struct store *s, uint64_t id)
 {
     const struct operator_reservation *old =
         reservation_table_find(operator_reservations(s->map), id);
-    int r = listed_watch_row(s, old);
+    int r = listed_watch_row(s, old, nullptr);
 
     require(s->in_transaction);
     require(old != nullptr);

@@ -155,6 +155,22 @@ static const char *fetch(unsigned list, enum dns_type type)
     return fetch_name(name_of(list), "192.168.1.254", type, UINT16_MAX);
 }
 
+static void put_reservation(uint64_t id, uint32_t subnet_id, const struct reservation *r)
+{
+    CLEANUP(arena_deinit) struct arena arena = {};
+    struct bytes encoded;
+
+    arena_init(&arena);
+    assert_int_equal(reservation_encode(r, &arena, &encoded), 0);
+
+    const struct command c = {
+        .kind = COMMAND_PUT_RESERVATION,
+        .put_reservation = { .id = id, .subnet_id = subnet_id, .reservation = encoded },
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+}
+
 /* Reserves @n addresses from 10.0.0.1 on, by commands. The network must have that subnet. */
 static void reserve_many(unsigned from, unsigned n)
 {
@@ -164,18 +180,8 @@ static void reserve_many(unsigned from, unsigned n)
                                        .hw_address = bytes_of(mac, sizeof mac),
                                        .address = { 0x0a000001 + i },
                                        .tags = bytes_of_text("admins") };
-        CLEANUP(arena_deinit) struct arena arena = {};
-        struct bytes encoded;
 
-        arena_init(&arena);
-        assert_int_equal(reservation_encode(&r, &arena, &encoded), 0);
-
-        const struct command c = {
-            .kind = COMMAND_PUT_RESERVATION,
-            .put_reservation = { .id = i + 1, .reservation = encoded },
-        };
-
-        assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+        put_reservation(i + 1, 0, &r);
     }
 }
 
@@ -406,6 +412,37 @@ TEST(the_address_of_a_lease_waits_from_its_end_even_if_the_tag_has_just_gone)
     one_node_wait(&node, DELAY_MS + 60000);
     assert_int_equal(ask(8, 102), 102);
     assert_int_equal(listed_table_count(network_map_listed(store_map(node.store))), 0);
+}
+
+TEST(the_address_of_a_lease_waits_if_its_tag_came_and_went_between_two_renewals)
+{
+    assert_int_equal(ask(1, 101), 101);
+    assert_int_equal(ask(2, 102), 102);
+    assert_true(gets6(1, "fd00:1::101"));
+    reserve(ADMIN(01, ""));
+    reserve("");
+    release(1, 101);
+    release(2, 102);
+    (void)site6_exchange(&node, MSG6(RELEASE, 1, .na = "fd00:1::101"));
+    assert_int_not_equal(ask(8, 101), 101);
+    assert_false(gets6(8, "fd00:1::101"));
+    assert_false(is_kept_from_visitors(node.store, at(102)));
+}
+
+TEST(the_same_holds_for_a_tag_that_a_command_gives)
+{
+    const struct reservation r = { .hw_type = 1,
+                                   .hw_address = bytes_of("\2\0\0\0\0\1", MAC_SIZE),
+                                   .tags = bytes_of_text("admins") };
+    const struct command removal = { .kind = COMMAND_DELETE_RESERVATION,
+                                     .delete_reservation = { .id = 1 } };
+
+    assert_int_equal(ask(1, 101), 101);
+    put_reservation(1, at(0).value, &r);
+    assert_string_equal(fetch(ADMINS, DNS_TYPE_A), "192.168.1.101");
+    assert_int_equal(one_node_apply(&node, removal), OUTCOME_DONE);
+    release(1, 101);
+    assert_int_not_equal(ask(8, 101), 101);
 }
 
 TEST(an_address_that_waits_becomes_no_spare_address)
