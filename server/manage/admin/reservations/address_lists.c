@@ -127,7 +127,8 @@ static struct copy copy_members(struct call *call, const struct admin_sources *s
     }
 
     struct copy c = { .n_all = both[0]->n + both[1]->n };
-    const size_t most = c.n_all < q->limit ? c.n_all : (size_t)q->limit;
+    const size_t n_asked = q->n_wanted > 0 ? q->n_wanted : c.n_all;
+    const size_t most = n_asked < q->limit ? n_asked : (size_t)q->limit;
 
     c.at = arena_array(&call->arena, most + 1, sizeof *c.at);
     FOREACH(family, both, ARRAY_LENGTH(both)) {
