@@ -1,9 +1,9 @@
 """Checks a page with axe-core, which Debian lacks. npm fetches the version that axe/package-lock.json pins."""
 import functools
 import pathlib
-import shutil
-import subprocess
 import tempfile
+
+from npm import npm_install
 
 RUN = """
 document.getAnimations().forEach((animation) => animation.finish());
@@ -15,8 +15,7 @@ return axe.run().then(({ violations }) => violations.flatMap((v) => v.nodes.map(
 def fetch_axe():
     """Returns its script. The first call must come before a browser enters a namespace."""
     with tempfile.TemporaryDirectory() as folder:
-        shutil.copytree(pathlib.Path(__file__).with_name("axe"), folder, dirs_exist_ok=True)
-        subprocess.run(["npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"], cwd=folder, check=True)
+        npm_install("axe", folder)
         return pathlib.Path(folder, "node_modules/axe-core/axe.min.js").read_text()
 
 

@@ -1,11 +1,13 @@
-"""Providers of OpenID Connect on the LAN of a lab: Debian's Glewlwyd, and one that answers as wrongly as a test wants.
+"""Providers of OpenID Connect on the LAN of a lab: Debian's Glewlwyd, npm's oidc-provider, and one that answers as wrongly as
+a test wants.
 
-The second one signs with the openssl program, which shares no JOSE code with the server.
+The last one signs with the openssl program, which shares no JOSE code with the server.
 """
 import base64
 import hashlib
 import hmac
 import http.client
+import http.cookies
 import http.server
 import json
 import os
@@ -25,6 +27,7 @@ import urllib.parse
 from dns_servers import add_host
 from https import make_certificate, secure
 from lab import PATIENCE_S, Inside, wait_for
+from npm import npm_install
 from old_servers import UNPACKED, surroundings
 
 ADDRESS = "192.168.77.50"
@@ -70,7 +73,7 @@ class Key:
 
 
 class Provider:
-    """What both have: a host with a certificate, and the client's secret in a file."""
+    """What all have: a host with a certificate, and the client's secret in a file."""
 
     def __init__(self, lab, issuer):
         self.lab, self.issuer = lab, issuer
@@ -96,7 +99,7 @@ class OwnProvider(Provider):
     """It answers by the specification, and insists on the client's secret and on PKCE. `twist` changes its answers:
 
     metadata, header, claims, tokens, info: members to replace in each of these; keys: the JWKs to publish;
-    key: the key to sign with; a path: (status, body) for it, or None to hang.
+    key: the key to sign with; a path: (status, body) for it, or None to hang; refresh: the same for a refresh token.
     """
 
     def __init__(self, lab):
@@ -178,7 +181,7 @@ class OwnProvider(Provider):
         if shown != [CLIENT, self.secret]:
             return 401, {"error": "invalid_client", "error_description": f"not {shown}"}
         if form["grant_type"] == "refresh_token":
-            return self.refresh(form["refresh_token"])
+            return self.twist.get("refresh") or self.refresh(form["refresh_token"])
         asked = self.codes.pop(form["code"], None)
         if not asked or (form["grant_type"], form["redirect_uri"], b64(hashlib.sha256(form["code_verifier"].encode()).digest())) \
                 != ("authorization_code", asked["redirect_uri"], asked["code_challenge"]):
@@ -286,6 +289,47 @@ class Glewlwyd(Provider):
 
     def person(self, name, groups):
         return {"username": name, "password": self.PASSWORD, "scope": ["openid"], "groups": groups, "enabled": True}
+
+
+class NpmProvider(Provider):
+    """The library oidc-provider with its defaults and its own forms for development; see oidc_provider/server.js."""
+
+    def __init__(self, lab, redirect_uri):
+        super().__init__(lab, f"https://{ADDRESS}")
+        npm_install("oidc_provider", self.folder)
+        client = {"client_secret": SECRET, "redirect_uris": [redirect_uri],
+                  "grant_types": ["authorization_code", "refresh_token"]}
+        clients = [{**client, "client_id": CLIENT}, {**client, "client_id": "limited", "scope": "openid profile groups"}]
+        (self.folder / "settings.json").write_text(json.dumps({"address": ADDRESS, "clients": clients}))
+        self.set_people({})
+        self.user, log = None, self.folder / "log"
+        with open(log, "ab") as output:
+            lab.spawn(self.namespace, shutil.which("node"), self.folder / "server.js", output=output)
+        assert wait_for(lambda: ":443" in lab.run_in(self.namespace, "ss", "-ltn"), 3 * PATIENCE_S), log.read_text()
+
+    def set_people(self, people):
+        """@people has the groups of each user name."""
+        (self.folder / "people.json").write_text(json.dumps(people))
+
+    def authorize(self, url):
+        """Fills in the forms as `user`. Returns the parameters with which the browser is sent back."""
+        cookies, form = http.cookies.SimpleCookie(), None
+        for _ in range(12):
+            with Inside(self.namespace):
+                connection = secure(socket.create_connection((ADDRESS, 443), PATIENCE_S), self.pem)
+            connection.request("POST" if form else "GET", url.removeprefix(self.issuer), form, {
+                "Content-Type": "application/x-www-form-urlencoded",
+                "Cookie": "; ".join(f"{name}={cookie.value}" for name, cookie in cookies.items())})
+            answer = connection.getresponse()
+            step = re.search(r'name="prompt" value="(\w+)"', answer.read().decode())
+            connection.close()
+            for header in answer.headers.get_all("Set-Cookie", []):
+                cookies.load(header)
+            form = step and urllib.parse.urlencode({"prompt": step[1], "login": self.user, "password": "any"})
+            url = answer.headers.get("Location", url)
+            if "/v1/sign-in/return?" in url:
+                return dict(urllib.parse.parse_qsl(url.partition("?")[2]))
+        raise AssertionError(f"the provider stays at {url}")
 
 
 def set_provider(node, provider):

@@ -79,7 +79,7 @@ def test_the_guide_has_a_right_section_and_the_check_passes(lab, tmp_path):
     section = textwrap.indent(example("sign-in.yaml"), "  ")
     (tmp_path / "node.yaml").write_text(rest + Page("guides/OFFLINE-CA.md").block("  https:\n") + section)
     assert "no errors" in run(LEASEHOLD, "settings", "check", str(tmp_path / "node.yaml"))
-    assert node.ctl(*page.block("leasehold sign-in check").split()[1:]).count(": ok: ") == 5
+    assert node.ctl(*page.block("leasehold sign-in check").split()[1:]).count(": ok: ") == 7
     assert f"{SECOND}/v1/sign-in/return\n" in lab.nodes[2].ctl("sign-in", "check")
 
 

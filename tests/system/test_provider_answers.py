@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import subprocess
+import urllib.parse
 
 import faults
 import pytest
@@ -104,6 +105,76 @@ def test_a_session_lasts_as_long_as_the_provider_confirms_the_same_person(node, 
         assert statuses_after(45, confirmed, claims={"sub": "another"}, info={"sub": "another"}) == {401}
     finally:
         faults.set_skew(node, 0)
+
+
+ADMIN = {"preferred_username": "a1", "groups": ["network-admins"]}
+LATER = {  # how the provider differs at the sign-in, and afterwards; the roles after 11 and 16 minutes
+    "old groups in the ID token": ({"info": ADMIN}, {"info": {"groups": ["staff"]}}, ["read", "read"]),
+    "no group is left": ({"info": ADMIN}, {"info": {"groups": None}}, [None, None]),
+    "deleted": ({"info": ADMIN}, {"/info": (401, {"error": "invalid_token"})}, [None, None]),
+    "deleted, and the user info was down": ({"/info": (503, "")}, {"/info": (401, "")}, [None, None]),
+    "a refused refresh": ({}, {"/token": (400, {"error": "invalid_grant"})}, [None, None]),
+    "groups only in the ID token": ({"info": {"groups": None}}, {"info": {"groups": None}}, ["admin", "admin"]),
+    "fewer groups in the ID token": ({"info": {"groups": None}}, {"claims": {"groups": "staff"}}, ["read", "read"]),
+    "other names in the user info": ({"info": {"groups": "/admins"}}, {"info": {"groups": "/admins"}}, ["admin", "admin"]),
+    "user info that is always refused": ({"/info": (401, "")}, {"/info": (401, "")}, ["admin", "admin"]),
+    **{f"{path} stays down": ({"info": ADMIN}, {path: (503, "")}, ["admin", None]) for path in (METADATA, "/token", "/info")},
+}
+
+
+def role_after(minutes, node, provider, visitor, twist):
+    provider.twist = {"clock": minutes * 60, "claims": ADMIN, **twist}
+    faults.set_skew(node, minutes * 60_000)
+    status, _, text = ask(node, "GET", "/v1/access", headers=visitor.headers)
+    return json.loads(text)["role"] if status == 200 else None
+
+
+def admin_of(node, provider, twist):
+    """The ID token has the groups, and repeats them at each refresh."""
+    provider.codes["first"], provider.twist = True, {"tokens": {"refresh_token": "first"}, "claims": ADMIN, **twist}
+    faults.set_skew(node, 0)
+    return Visitor(node).sign_in(provider)
+
+
+@pytest.fixture
+def clock_goes_back(node):
+    yield
+    faults.set_skew(node, 0)
+
+
+@pytest.mark.parametrize("case", LATER)
+def test_a_session_follows_what_the_provider_says_later(node, provider, case, clock_goes_back):
+    first, later, roles = LATER[case]
+    visitor = admin_of(node, provider, first)
+    assert [role_after(minutes, node, provider, visitor, later) for minutes in (11, 16)] == roles
+
+
+@pytest.mark.parametrize("path", [METADATA, "/token", "/info"])
+def test_one_failure_of_the_provider_ends_no_session(node, provider, path, clock_goes_back):
+    visitor = admin_of(node, provider, {"info": ADMIN})
+    assert role_after(11, node, provider, visitor, {path: (503, "")}) == "admin"
+    assert role_after(30, node, provider, visitor, {"info": ADMIN}) == "admin"
+
+
+OFFLINE = {"scopes_supported": ["openid", "profile", "offline_access"]}
+ASKED = {  # what a provider says of itself; the scopes and the further parameters that it needs for a refresh token
+    "by the standard": (OFFLINE, {"scope": "openid profile offline_access", "prompt": "consent"}),
+    "Keycloak": ({**OFFLINE, "authorization_endpoint": f"https://{ADDRESS}/realms/a/protocol/openid-connect/auth"},
+                 {"scope": "openid profile"}),
+    "Entra ID": ({**OFFLINE, "msgraph_host": "graph.microsoft.com"}, {"scope": "openid profile offline_access"}),
+    "Google": ({"scopes_supported": ["openid", "email"],
+                "authorization_endpoint": "https://accounts.google.com/o/oauth2/v2/auth"},
+               {"scope": "openid email", "prompt": "consent", "access_type": "offline"}),
+}
+
+
+@pytest.mark.parametrize("case", ASKED)
+def test_each_provider_is_asked_for_a_refresh_token_in_its_way(node, provider, case):
+    """The URL is only read."""
+    metadata, expected = ASKED[case]
+    provider.twist = {"metadata": metadata}
+    asked = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(Visitor(node).start().said["url"]).query))
+    assert {name: asked[name] for name in ("scope", "prompt", "access_type") if name in asked} == expected
 
 
 RIGHT = {  # how the provider differs, and the name and the role that come of it
@@ -220,7 +291,7 @@ def test_the_browser_must_bring_back_its_own_attempt_once(node, provider):
     Visitor(node).sign_in(provider, error="access_denied", error_description="Ask\x1b IT").is_refused(
         403, r"the provider refused the sign-in: access_denied: Ask\x1b IT")
     Visitor(node).sign_in(provider, error="invalid_scope", error_description="Well. " * 65 + "Not groups").is_refused(
-        403, "Not groups; allow the scope")
+        403, "Not groups; allow the scopes")
     first, second = Visitor(node).start(), Visitor(node).start()
     assert set(first.cookie.split("; ")[1:]) == {"Path=/", "Max-Age=300", "Secure", "HttpOnly", "SameSite=Strict"}
     response, own = provider.authorize(first.said["url"]), provider.authorize(second.said["url"])
@@ -265,12 +336,13 @@ def test_one_person_cannot_evict_the_sessions_of_others(node, provider):
 
 def test_the_check_names_what_is_wrong(node, provider):
     shown = checked(node, 0)
-    assert f"redirect URI to register there: {node.url}v1/sign-in/return\n" in shown and shown.count(": ok: ") == 5
-    assert len(json.loads(node.ctl("sign-in", "check", "--json"))["checks"]) == 5
+    assert f"redirect URI to register there: {node.url}v1/sign-in/return\n" in shown and shown.count(": ok: ") == 7
+    assert len(json.loads(node.ctl("sign-in", "check", "--json"))["checks"]) == 7
     check("POST", "/v1/sign-in:check", *ask(node, "POST", "/v1/sign-in:check", node.tokens["admin"]))
     for provider.twist, words in (({"clock": 200}, "clock: FAILED"), ({"keys": [provider.keys["weak"].jwk]}, "keys: FAILED"),
                                   ({"metadata": {"code_challenge_methods_supported": ["plain"]}}, "does not offer PKCE"),
                                   ({"metadata": {"id_token_signing_alg_values_supported": ["HS256"]}}, "neither with RSA"),
+                                  ({"refresh": (400, {"error": "unauthorized_client"})}, "sessions: FAILED"),
                                   ({"/token": (404, "")}, "client: FAILED")):
         assert words in checked(node, 1)
     provider.twist = {}

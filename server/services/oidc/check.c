@@ -3,11 +3,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/own.h"
 #include "server/services/json/object.h"
 #include "server/services/json/rows.h"
 #include "server/services/oidc/id_token.h"
 #include "server/services/oidc/provider.h"
 #include "server/services/outbound/secret.h"
+
+static const char invented[] = "leasehold-sign-in-check-with-an-invented-code";
 
 static void add(json_t *checks, const char *name, bool is_ok, const char *text)
 {
@@ -80,20 +83,61 @@ static void check_keys(struct provider *p, json_t *checks)
 
 /* Redeems an invented code. The provider's error tells whether it objects to the client or only to
  * the code (RFC 6749, 5.2). */
-static void check_client(struct provider *p, json_t *checks)
+static bool check_client(struct provider *p, json_t *checks)
 {
-    static const char invented[] = "leasehold-sign-in-check-with-an-invented-code";
     struct oidc_error error;
     json_t *tokens = provider_redeem(p, invented, invented, &error);
+    const bool is_accepted =
+        tokens == nullptr && error.fault == OIDC_BAD_ATTEMPT && p->refusal[0] != '\0';
 
     if (tokens != nullptr) {
         add(checks, "client", false, "the provider accepts an invented code");
-    } else if (error.fault == OIDC_BAD_ATTEMPT && p->refusal[0] != '\0') {
+    } else if (is_accepted) {
         add(checks, "client", true, "the provider does not object to client-id and secret");
     } else {
         add(checks, "client", false, error.text);
     }
     json_decref(tokens);
+    return is_accepted;
+}
+
+static void check_scopes(const struct provider *p, json_t *checks)
+{
+    struct oidc_error error;
+    struct attempt a;
+
+    if (!attempt_begin(&(struct attempt_key){}, 0, &a)) {
+        add(checks, "scopes", false, "this node has no random numbers");
+        return;
+    }
+
+    AUTO_FREE char *url = provider_authorization_url(p, &a, &error);
+
+    if (url == nullptr) {
+        add(checks, "scopes", false, error.text);
+    } else if (provider_refuses_scopes(p, url)) {
+        add(checks, "scopes", false, "the provider refuses a scope; " OIDC_SCOPE_REMEDY);
+    } else {
+        add(checks, "scopes", true, "the provider does not object to them");
+    }
+}
+
+/* Presents an invented refresh token, as check_client() does with a code. */
+static void check_refreshing(struct provider *p, json_t *checks)
+{
+    struct oidc_error error;
+    const char *lack = nullptr;
+
+    json_decref(provider_refresh(p, invented, &error));
+    if (provider_refused_refreshing(p)) {
+        lack = "sessions will end after 15 minutes; allow refresh tokens for this client";
+    } else if (provider_lacks_offline_access(p)) {
+        lack = "sessions may end after 15 minutes; add offline_access to scopes";
+    }
+    add(checks,
+        "sessions",
+        lack == nullptr,
+        lack == nullptr ? "the provider does not object to refresh tokens" : lack);
 }
 
 static void check_clock(const struct provider *p, json_t *checks)
@@ -117,8 +161,9 @@ json_t *oidc_check(const struct node_sign_in *config, int stop_fd)
     if (provider_open(&p, config, stop_fd, &error)) {
         check_offers(&p, checks);
         check_keys(&p, checks);
-        if (has_secret) {
-            check_client(&p, checks);
+        check_scopes(&p, checks);
+        if (has_secret && check_client(&p, checks)) {
+            check_refreshing(&p, checks);
         }
         check_clock(&p, checks); /* last: a cache may have kept the Date of the other responses */
     } else {

@@ -9,6 +9,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/monotonic.h"
+#include "base/own.h"
 #include "base/printable.h"
 #include "server/config/node_file.h"
 #include "server/config/shared_keys.h"
@@ -29,7 +30,8 @@
  * - Leaked tokens or secrets: Of the provider's tokens, only the refresh token is kept, in memory.
  *   They, the code and the client secret appear in no log, response or table.
  * - A person who was removed, or has lost a group: A session lasts only while the provider confirms
- *   it (server/manage/admin/http/sessions.h).
+ *   it (server/manage/admin/http/sessions.h). Some providers repeat the groups of the sign-in in
+ *   each later ID token, so the user info counts if it had the groups at the sign-in.
  * - A person who takes another's name: The log has the provider's permanent ID beside the name
  *   (`event=signed-in`, `subject`).
  * - A provider that hangs or sends garbage: A step gets 10 seconds. Responses and waiting sign-ins
@@ -292,37 +294,10 @@ static bool check_return(
             oidc_quote(refusal, shown),
             description[0] == '\0' ? "" : ": ",
             printable(bytes_of_text(description), explanation, sizeof explanation),
-            strcmp(refusal, "invalid_scope") == 0 ? "; allow the scope there, or set scopes here"
-                                                  : "");
+            strcmp(refusal, "invalid_scope") == 0 ? "; " OIDC_SCOPE_REMEDY : "");
     }
     return member_text(back->response, "code")[0] != '\0' ||
            oidc_fail(error, OIDC_BAD_ATTEMPT, "the provider sent no code; begin again");
-}
-
-/* Adds the claims of the UserInfo endpoint, if the ID token lacks the name or the groups. */
-static bool complete_claims(
-    struct provider *p, const json_t *tokens, json_t *claims, struct oidc_error *error)
-{
-    if (person_is_complete(p->config, claims) ||
-        json_object_get(p->metadata, "userinfo_endpoint") == nullptr) {
-        return true;
-    }
-
-    json_t *info = provider_user_info(p, member_text(tokens, "access_token"), error);
-
-    if (info == nullptr) { /* AD FS refuses it to an access token for another resource */
-        return person_has_groups(p->config, claims);
-    }
-
-    /* OpenID Connect Core, 5.3.2 */
-    bool is_same = strcmp(member_text(info, "sub"), member_text(claims, "sub")) == 0;
-
-    if (is_same) {
-        (void)json_object_update_missing(claims, info);
-    }
-    json_decref(info);
-    return is_same ||
-           oidc_fail(error, OIDC_PROVIDER, "the user info is of another subject than the ID token");
 }
 
 /* Returns the claims of the ID token in @tokens, the token endpoint's response; or nullptr. */
@@ -350,23 +325,75 @@ static json_t *verified_claims(
     return claims;
 }
 
-/* Returns the claims that the response @tokens leads to, or nullptr. @nonce is nullptr for a
- * refresh, which need not bring an ID token (OpenID Connect Core, 12.2). */
-static json_t *claims_of(
-    struct provider *p, const json_t *tokens, const char *nonce, struct oidc_error *error)
+/* Returns whether the user info @info alone gives the rights that @person has. */
+static bool gives_same_rights(const struct provider *p, json_t *info, const struct person *person)
 {
-    if (nonce == nullptr && member_text(tokens, "id_token")[0] == '\0' &&
-        json_object_get(p->metadata, "userinfo_endpoint") != nullptr) {
-        return provider_user_info(p, member_text(tokens, "access_token"), error);
+    struct oidc_error unused;
+    struct person other;
+
+    return person_from_claims(p->config, p->host, info, &other, &unused) &&
+           other.role == person->role && strcmp(other.networks.text, person->networks.text) == 0;
+}
+
+/* Finds the person in the ID token of @tokens, and takes what that lacks from the user info. */
+static bool read_person(
+    struct provider *p,
+    const json_t *tokens,
+    const char *nonce,
+    struct oidc_identity *identity,
+    struct oidc_error *error)
+{
+    json_auto_t *claims = verified_claims(p, tokens, nonce, error);
+
+    if (claims == nullptr) {
+        return false;
+    }
+    if (json_object_get(p->metadata, "userinfo_endpoint") == nullptr) {
+        return person_from_claims(p->config, p->host, claims, &identity->person, error);
     }
 
-    json_t *claims = verified_claims(p, tokens, nonce, error);
+    json_auto_t *info = provider_user_info(p, member_text(tokens, "access_token"), error);
+    /* OpenID Connect Core, 5.3.2 */
+    const bool is_same =
+        info != nullptr &&
+        (strcmp(member_text(info, "sub"), member_text(claims, "sub")) == 0 ||
+         oidc_fail(error, OIDC_PROVIDER, "the user info is of another subject than the ID token"));
 
-    if (claims != nullptr && !complete_claims(p, tokens, claims, error)) {
-        json_decref(claims);
-        return nullptr;
+    if (!is_same) { /* AD FS refuses it to an access token for another resource */
+        identity->follows_user_info = info == nullptr && !provider_refused_access(p);
+        return person_has_groups(p->config, claims) &&
+               person_from_claims(p->config, p->host, claims, &identity->person, error);
     }
-    return claims;
+    (void)json_object_update_missing(claims, info);
+    if (!person_from_claims(p->config, p->host, claims, &identity->person, error)) {
+        return false;
+    }
+    identity->follows_user_info = gives_same_rights(p, info, &identity->person);
+    return true;
+}
+
+/* Finds the person after a refresh, which may lack an ID token (OpenID Connect Core, 12.2). */
+static bool reread_person(
+    struct provider *p,
+    const json_t *tokens,
+    struct oidc_identity *identity,
+    struct oidc_error *error)
+{
+    if (json_object_get(p->metadata, "userinfo_endpoint") == nullptr ||
+        (!identity->follows_user_info && member_text(tokens, "id_token")[0] != '\0')) {
+        json_auto_t *claims = verified_claims(p, tokens, nullptr, error);
+
+        return claims != nullptr &&
+               person_from_claims(p->config, p->host, claims, &identity->person, error);
+    }
+
+    json_auto_t *info = provider_user_info(p, member_text(tokens, "access_token"), error);
+
+    if (info == nullptr && provider_refused_access(p)) {
+        error->fault = OIDC_DENIED;
+    }
+    return info != nullptr &&
+           person_from_claims(p->config, p->host, info, &identity->person, error);
 }
 
 /* Asks who the person is: with the @code of the attempt @a, or without @a by the refresh token. */
@@ -377,29 +404,25 @@ static bool identify(
     struct oidc_identity *identity,
     struct oidc_error *error)
 {
-    struct provider p;
-    json_t *tokens = nullptr;
+    CLEANUP(provider_close) struct provider p = {};
 
-    if (provider_open(&p, &use->config, use->oidc->stop_fd, error)) {
-        tokens = a != nullptr ? provider_redeem(&p, code, a->verifier, error)
-                              : provider_refresh(&p, identity->refresh_token, error);
+    if (!provider_open(&p, &use->config, use->oidc->stop_fd, error)) {
+        return false;
     }
 
-    json_t *claims = tokens == nullptr
-                         ? nullptr
-                         : claims_of(&p, tokens, a == nullptr ? nullptr : a->nonce, error);
-    const bool is_known =
-        claims != nullptr &&
-        person_from_claims(&use->config, p.host, claims, &identity->person, error);
+    json_auto_t *tokens = a != nullptr ? provider_redeem(&p, code, a->verifier, error)
+                                       : provider_refresh(&p, identity->refresh_token, error);
 
-    if (is_known && member_text(tokens, "refresh_token")[0] != '\0') { /* else the old one stays */
+    if (tokens == nullptr) {
+        return false;
+    }
+    /* The old one may be used up now, whatever follows. */
+    if (member_text(tokens, "refresh_token")[0] != '\0') {
         oidc_identity_deinit(identity);
         identity->refresh_token = strdup(member_text(tokens, "refresh_token"));
     }
-    json_decref(claims);
-    json_decref(tokens);
-    provider_close(&p);
-    return is_known;
+    return a != nullptr ? read_person(&p, tokens, a->nonce, identity, error)
+                        : reread_person(&p, tokens, identity, error);
 }
 
 void oidc_identity_deinit(struct oidc_identity *identity)
@@ -421,7 +444,7 @@ bool oidc_finish(
     struct attempt a;
     bool is_known = check_return(use, back, &a, error) && begin_waiting(o, back->from, error);
 
-    ret_identity->refresh_token = nullptr;
+    *ret_identity = (struct oidc_identity){};
     if (is_known) {
         is_known = identify(use, &a, member_text(back->response, "code"), ret_identity, error);
         end_waiting(o, back->from);
@@ -443,6 +466,7 @@ bool oidc_refresh(const struct oidc_use *use, struct ip4 from, struct oidc_ident
     }
     if (!is_known) {
         log_refusal(use->oidc, from, &error);
+        identity->person = (struct person){ .role = ROLE_NONE };
     }
-    return is_known;
+    return is_known || error.fault == OIDC_DENIED;
 }

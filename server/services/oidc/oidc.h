@@ -65,7 +65,8 @@ struct oidc_return {
 /* What the provider has said of a person. */
 struct oidc_identity {
     struct person person;
-    char *refresh_token; /* malloc()ed; nullptr if the provider has sent none */
+    char *refresh_token;    /* malloc()ed; nullptr if the provider has sent none */
+    bool follows_user_info; /* a refresh takes the groups from there, not from the ID token */
 };
 
 void oidc_identity_deinit(struct oidc_identity *identity);
@@ -77,8 +78,9 @@ void oidc_identity_deinit(struct oidc_identity *identity);
     struct oidc_identity *ret_identity,
     struct oidc_error *error);
 
-/* Asks the provider again by the refresh token of @identity, and updates that. Returns false, and
- * logs why, unless the provider names a person who has a role. The caller compares the subject. */
+/* Asks the provider again by the refresh token of @identity, and updates that. If the provider
+ * refuses the person, the role is ROLE_NONE. Returns false if it has said neither yes nor no. Logs
+ * each failure. The caller compares the subject. */
 bool oidc_refresh(const struct oidc_use *use, struct ip4 from, struct oidc_identity *identity);
 
 #endif

@@ -199,12 +199,6 @@ bool person_has_groups(const struct node_sign_in *config, const json_t *claims)
     return find_claim(claims, claim) != nullptr || is_left_out(claims, claim);
 }
 
-bool person_is_complete(const struct node_sign_in *config, const json_t *claims)
-{
-    return find_claim(claims, (const char *)config->groups_claim.at) != nullptr &&
-           find_claim(claims, preferred_claim(config)) != nullptr;
-}
-
 bool person_from_claims(
     const struct node_sign_in *config,
     const char *host,

@@ -22,9 +22,6 @@ struct person {
 /* Returns true if @claims have the groups, or say why not, so that a sign-in needs no UserInfo. */
 bool person_has_groups(const struct node_sign_in *config, const json_t *claims);
 
-/* Returns true if @claims have the groups and the preferred name, so that UserInfo adds nothing. */
-bool person_is_complete(const struct node_sign_in *config, const json_t *claims);
-
 /* Fills in @ret_person. Returns false, with @error, if none of the groups has a role. @host is that
  * of the provider. */
 [[nodiscard]] bool person_from_claims(

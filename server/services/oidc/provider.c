@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "base/monotonic.h"
 #include "base/printable.h"
 #include "base/strbuf.h"
@@ -64,17 +65,31 @@ static struct outbound_result check_reply(
                : outbound_failure(OUTBOUND_REFUSED, "HTTP status %ld", reply->status);
 }
 
-/* Returns the JSON object that @call gets, or nullptr. @what names it in errors. */
-static json_t *fetch(
-    struct provider *p, const char *what, struct http_call call, struct oidc_error *error)
+static struct http_call completed(const struct provider *p, struct http_call call)
 {
-    CLEANUP(http_reply_deinit) struct http_reply reply;
-    int64_t left_s = (p->deadline_ms - monotonic_ms() + 999) / 1000;
+    const int64_t left_s = (p->deadline_ms - monotonic_ms() + 999) / 1000;
 
     call.ca = node_text(p->config->ca);
     call.header = "Accept: application/json";
     call.timeout_ms = left_s < 1 ? 1 : (unsigned)left_s * 1000;
     call.stop_fd = p->stop_fd;
+    return call;
+}
+
+/* Returns true if the last response objects to the client ID or the secret. */
+static bool has_refused_client(const struct provider *p)
+{
+    return p->status == 401 || strcmp(p->refusal, "invalid_client") == 0 ||
+           strcmp(p->refusal, "unauthorized_client") == 0;
+}
+
+/* Returns the JSON object that @call gets, or nullptr. @what names it in errors. */
+static json_t *fetch(
+    struct provider *p, const char *what, struct http_call call, struct oidc_error *error)
+{
+    CLEANUP(http_reply_deinit) struct http_reply reply;
+
+    call = completed(p, call);
 
     struct outbound_result result = http_call(&call, &reply);
 
@@ -86,7 +101,7 @@ static json_t *fetch(
         return json_incref(reply.json);
     }
     keep_refusal(p, reply.json);
-    if (call.is_form && provider_refused_client(p)) {
+    if (call.is_form && has_refused_client(p)) {
         (void)oidc_fail(
             error,
             OIDC_PROVIDER,
@@ -182,24 +197,84 @@ bool provider_lists(const struct provider *p, const char *name, const char *valu
     return !json_is_array(list) && otherwise;
 }
 
-/* --- the endpoints --- */
+/* --- the request of the browser --- */
+
+#define OFFLINE_ACCESS "offline_access"
+
+static bool is_endpoint_with(const struct provider *p, const char *text)
+{
+    return strstr(member_text(p->metadata, "authorization_endpoint"), text) != nullptr;
+}
+
+/* Keycloak gives a refresh token anyway, and refuses the scope to people without a special role. */
+static bool needs_offline_access(const struct provider *p)
+{
+    return provider_lists(p, "scopes_supported", OFFLINE_ACCESS, false) &&
+           !is_endpoint_with(p, "/protocol/openid-connect/");
+}
+
+static bool is_given(const struct provider *p, const char *scope)
+{
+    FOREACH(given, p->config->scopes.at, p->config->scopes.n) {
+        if (strcmp(*given, scope) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the configured scopes replace the usual ones. Two of them bring no claims. */
+static bool has_own_scopes(const struct provider *p)
+{
+    return p->config->scopes.n > (unsigned)(is_given(p, "openid") + is_given(p, OFFLINE_ACCESS));
+}
+
+static bool asks_offline_access(const struct provider *p)
+{
+    return is_given(p, OFFLINE_ACCESS) || (!has_own_scopes(p) && needs_offline_access(p));
+}
+
+bool provider_lacks_offline_access(const struct provider *p)
+{
+    return needs_offline_access(p) && !asks_offline_access(p);
+}
 
 /* Some providers send groups only for the scope `groups`, and others refuse it as unknown. */
 static void write_scope(const struct provider *p, struct strbuf *scope)
 {
     static const char *const usual[] = { "profile", "email", "groups" };
-    const struct node_name_list *given = &p->config->scopes;
 
     strbuf_printf(scope, "openid");
-    for (unsigned i = 0; i < given->n; i++) {
-        if (strcmp(given->at[i], "openid") != 0) {
-            strbuf_printf(scope, " %s", given->at[i]);
+    FOREACH(given, p->config->scopes.at, p->config->scopes.n) {
+        if (strcmp(*given, "openid") != 0 && strcmp(*given, OFFLINE_ACCESS) != 0) {
+            strbuf_printf(scope, " %s", *given);
         }
     }
-    for (unsigned i = 0; i < ARRAY_LENGTH(usual) && given->n == 0; i++) {
+    for (unsigned i = 0; i < ARRAY_LENGTH(usual) && !has_own_scopes(p); i++) {
         if (provider_lists(p, "scopes_supported", usual[i], i == 0)) {
             strbuf_printf(scope, " %s", usual[i]);
         }
+    }
+    if (asks_offline_access(p)) {
+        strbuf_printf(scope, " " OFFLINE_ACCESS);
+    }
+}
+
+/*
+ * Asks for the consent without which `offline_access` is ignored (OpenID Connect Core, 11). Entra
+ * ID needs none, and would refuse everybody who may not consent for the company. Google has a
+ * parameter in place of that scope.
+ */
+static void add_consent(const struct provider *p, struct strbuf *url)
+{
+    const bool is_entra = json_object_get(p->metadata, "msgraph_host") != nullptr;
+    const bool is_google = is_endpoint_with(p, "https://accounts.google.com/");
+
+    if (is_google) {
+        add_parameter(url, "access_type", "offline");
+    }
+    if (is_google || (asks_offline_access(p) && !is_entra)) {
+        add_parameter(url, "prompt", "consent");
     }
 }
 
@@ -222,6 +297,7 @@ char *provider_authorization_url(
     add_parameter(&url, "nonce", a->nonce);
     add_parameter(&url, "code_challenge", a->challenge);
     add_parameter(&url, "code_challenge_method", "S256");
+    add_consent(p, &url);
 
     char *copy = url.overrun || scope.overrun ? nullptr : strdup(text);
 
@@ -230,6 +306,17 @@ char *provider_authorization_url(
     }
     return copy;
 }
+
+bool provider_refuses_scopes(const struct provider *p, const char *url)
+{
+    const struct http_call call = completed(p, (struct http_call){ .url = url });
+    CLEANUP(http_reply_deinit) struct http_reply reply;
+
+    (void)http_call(&call, &reply);
+    return reply.location != nullptr && strstr(reply.location, "error=invalid_scope") != nullptr;
+}
+
+/* --- the endpoints for the node --- */
 
 json_t *provider_keys(struct provider *p, struct oidc_error *error)
 {
@@ -279,14 +366,9 @@ static json_t *post_as_client(
     return body;
 }
 
-bool provider_refused_client(const struct provider *p)
-{
-    return p->status == 401 || strcmp(p->refusal, "invalid_client") == 0 ||
-           strcmp(p->refusal, "unauthorized_client") == 0;
-}
-
-/* Only an OAuth error judges the code. A proxy's error page or a rate limit must not count as a
- * guess, which would lock the browser's address out of the sign-in by link or token too. */
+/* Only an OAuth error judges the code or the refresh token. A proxy's error page or a rate limit
+ * must not end a session, nor count as a guess, which would lock the browser's address out of the
+ * sign-in by link or token too. */
 static bool has_refused_code(const struct provider *p)
 {
     return p->status / 100 == 4 && p->status != 429 && p->refusal[0] != '\0';
@@ -326,7 +408,7 @@ json_t *provider_redeem(
 
     json_t *body = request_tokens(p, &form, (struct grant){ code, verifier, nullptr }, error);
 
-    if (body == nullptr && !provider_refused_client(p) && has_refused_code(p)) {
+    if (body == nullptr && !has_refused_client(p) && has_refused_code(p)) {
         error->fault = OIDC_BAD_ATTEMPT;
     }
     return body;
@@ -339,7 +421,19 @@ json_t *provider_refresh(struct provider *p, const char *refresh_token, struct o
 
     strbuf_printf(&form, "grant_type=refresh_token");
     add_parameter(&form, "refresh_token", refresh_token);
-    return request_tokens(p, &form, (struct grant){ .code = refresh_token }, error);
+
+    json_t *body = request_tokens(p, &form, (struct grant){ .code = refresh_token }, error);
+
+    if (body == nullptr && has_refused_code(p)) {
+        error->fault = OIDC_DENIED;
+    }
+    return body;
+}
+
+bool provider_refused_refreshing(const struct provider *p)
+{
+    return strcmp(p->refusal, "unauthorized_client") == 0 ||
+           strcmp(p->refusal, "unsupported_grant_type") == 0;
 }
 
 json_t *provider_user_info(struct provider *p, const char *access_token, struct oidc_error *error)
@@ -350,9 +444,15 @@ json_t *provider_user_info(struct provider *p, const char *access_token, struct 
     };
 
     /* The token goes into a header, where a line break would begin another one. */
+    p->status = 0;
     if (access_token[0] == '\0' || !is_printable(bytes_of_text(access_token))) {
         (void)oidc_fail(error, OIDC_PROVIDER, "the provider %s sent no access token", p->host);
         return nullptr;
     }
     return fetch(p, "the name and the groups", call, error);
+}
+
+bool provider_refused_access(const struct provider *p)
+{
+    return p->status == 400 || p->status == 401 || p->status == 403;
 }

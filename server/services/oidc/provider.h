@@ -44,6 +44,14 @@ bool provider_lists(const struct provider *p, const char *name, const char *valu
 char *provider_authorization_url(
     const struct provider *p, const struct attempt *a, struct oidc_error *error);
 
+/* Returns whether the configured scopes lack `offline_access`, without which this provider gives no
+ * refresh token. */
+bool provider_lacks_offline_access(const struct provider *p);
+
+/* Requests @url of provider_authorization_url(), as a browser would. Returns true if the provider
+ * sends it straight back with the error `invalid_scope`. */
+bool provider_refuses_scopes(const struct provider *p, const char *url);
+
 /* These return the provider's response as a new object, or nullptr with @error. */
 json_t *provider_keys(struct provider *p, struct oidc_error *error);
 json_t *provider_redeem(
@@ -51,7 +59,10 @@ json_t *provider_redeem(
 json_t *provider_refresh(struct provider *p, const char *refresh_token, struct oidc_error *error);
 json_t *provider_user_info(struct provider *p, const char *access_token, struct oidc_error *error);
 
-/* After a failed provider_redeem(): returns true if the client ID or the secret was at fault. */
-bool provider_refused_client(const struct provider *p);
+/* Returns true if the last response has refused the access token (RFC 6750, 3.1). */
+bool provider_refused_access(const struct provider *p);
+
+/* After a failed provider_refresh(): returns true if this client may use no refresh tokens. */
+bool provider_refused_refreshing(const struct provider *p);
 
 #endif

@@ -35,6 +35,7 @@ void http_client_deinit(struct http_client *client)
 void http_reply_deinit(struct http_reply *reply)
 {
     free(reply->body);
+    free(reply->location);
     json_decref(reply->json);
     *reply = (struct http_reply){ .status = 0 };
 }
@@ -278,10 +279,13 @@ static struct outbound_result perform(struct session *s, const struct curl_slist
     CURLcode code = transfer_run(s->curl, &t);
     time_t date = curl_getdate(header_of(s, "Date"), nullptr);
     long n_requested = 0;
+    const char *location = nullptr;
 
     (void)curl_easy_getinfo(s->curl, CURLINFO_REQUEST_SIZE, &n_requested);
     s->has_requested = n_requested > 0;
     (void)curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &reply->status);
+    (void)curl_easy_getinfo(s->curl, CURLINFO_REDIRECT_URL, &location);
+    reply->location = location == nullptr ? nullptr : strdup(location);
     reply->date = date < 0 ? 0 : date;
     reply->json = bounded_load(
         bytes_of(reply->body, reply->n), JSON_REJECT_DUPLICATES, BOUNDED_MESSAGE, nullptr);

@@ -48,6 +48,7 @@ struct http_reply {
     bool is_too_long; /* the body is cut off before HTTP_REPLY_MAX */
     json_t *json;     /* the body, if that is JSON */
     time_t date;      /* of the header Date; 0: none */
+    char *location;   /* the URL to which it redirects; nullptr: none */
 };
 
 /* Makes the call. Any 2xx status is OUTBOUND_OK, even if the rest of the response does not arrive.

@@ -189,17 +189,19 @@ struct provider {
     enum role role;
     struct role_networks networks;
     unsigned n_asked;
+    bool is_down;
 };
 
 /* Each refresh token is the number of the requests so far, and works once. */
-static enum role confirm(void *data, struct grant *grant, char **refresh_token)
+static bool confirm(void *data, struct grant *grant, char **refresh_token)
 {
     struct provider *p = data;
 
     assert_true(grant->is_from_provider);
     assert_int_equal((*refresh_token)[0]++, '0' + p->n_asked++);
     grant->networks = p->networks;
-    return p->role;
+    grant->role = p->role;
+    return !p->is_down;
 }
 
 TEST(a_session_from_the_provider_counts_only_while_it_is_confirmed)
@@ -231,4 +233,30 @@ TEST(a_session_from_the_provider_counts_only_while_it_is_confirmed)
         assert_false(is_open(mine, after(5 * limit - 1, 0)));
     }
     assert_int_equal(p.n_asked, 2);
+}
+
+TEST(a_provider_that_gives_no_answer_neither_ends_a_session_nor_extends_it)
+{
+    struct grant grant = { .role = ROLE_ADMIN, .is_from_provider = true };
+    struct provider p = { .role = ROLE_NONE, .is_down = true };
+    char secret[TOKEN_CODE_MAX];
+
+    assert_true(sessions_begin(
+        sessions, &grant, (struct session_ties){ .refresh_token = "0" }, start, secret));
+
+    const struct credentials mine = sessions_credentials(sessions, secret, nullptr);
+    const struct moment soon = after(SESSION_CONFIRM_AFTER_MS + SESSION_CONFIRM_AGAIN_MS - 1, 0);
+    const struct moment late = after(SESSION_CONFIRMED_MS, 0);
+    const struct moment later = after(SESSION_CONFIRMED_MS + SESSION_CONFIRM_AGAIN_MS, 0);
+
+    sessions_confirm(&mine, after(SESSION_CONFIRM_AFTER_MS, 0), confirm, &p);
+    sessions_confirm(&mine, soon, confirm, &p);
+    assert_int_equal(p.n_asked, 1);
+    assert_true(is_open(mine, soon) && found.role == ROLE_ADMIN);
+    sessions_confirm(&mine, late, confirm, &p);
+    assert_false(is_open(mine, late));
+    p.is_down = false;
+    p.role = ROLE_READ;
+    sessions_confirm(&mine, later, confirm, &p);
+    assert_true(is_open(mine, later) && found.role == ROLE_READ);
 }

@@ -126,7 +126,8 @@ static void finish(
 
     struct grant grant = { .role = identity.person.role,
                            .networks = identity.person.networks,
-                           .is_from_provider = true };
+                           .is_from_provider = true,
+                           .follows_user_info = identity.follows_user_info };
 
     (void)snprintf(grant.author, sizeof grant.author, "%s", identity.person.name);
     if (token_hash(identity.person.subject, grant.subject)) {

@@ -8,6 +8,7 @@
 
 #include "base/err.h"
 #include "base/monotonic.h"
+#include "base/own.h"
 
 /*
  * A session cannot issue sign-in links, or it could renew itself for ever. There are no spare codes
@@ -25,6 +26,7 @@ struct entry {
     struct session_browser browser;
     /* of a session from the identity provider */
     struct moment confirmed;
+    struct moment due;   /* of the next confirmation */
     char *refresh_token; /* nullptr if there is none, or while `is_confirming` */
     bool is_confirming;
 };
@@ -260,7 +262,9 @@ bool sessions_begin(
     char ret_secret[TOKEN_CODE_MAX])
 {
     const bool is_brief = grant->is_from_provider && ties.refresh_token == nullptr;
-    struct entry session = { .grant = *grant, .confirmed = now };
+    struct entry session = { .grant = *grant,
+                             .confirmed = now,
+                             .due = after(now, SESSION_CONFIRM_AFTER_MS) };
 
     session.grant.ends = after(now, is_brief ? SESSION_CONFIRMED_MS : SESSION_MS);
     if (!draw(&session, ties.key, ret_secret)) {
@@ -333,8 +337,7 @@ static char *begin_confirming(
     while ((e = session_of(credentials, now)) != nullptr && e->is_confirming) {
         (void)pthread_cond_wait(&s->confirmation_ended, &s->lock);
     }
-    if (e != nullptr && e->refresh_token != nullptr &&
-        !is_before(now, after(e->confirmed, SESSION_CONFIRM_AFTER_MS))) {
+    if (e != nullptr && e->refresh_token != nullptr && !is_before(now, e->due)) {
         token = e->refresh_token;
         e->refresh_token = nullptr;
         e->is_confirming = true;
@@ -358,21 +361,20 @@ void sessions_confirm(
         return;
     }
 
-    const enum role role = confirm(data, &grant, &token);
+    const bool has_answer = confirm(data, &grant, &token);
 
     (void)pthread_mutex_lock(&s->lock);
 
     struct entry *e = session_of(credentials, now); /* it may have ended meanwhile */
 
-    if (e != nullptr && role != ROLE_NONE) {
-        e->grant.role = role;
-        e->grant.networks = grant.networks;
-        e->confirmed = now;
-        e->refresh_token = token;
-        e->is_confirming = false;
-        token = nullptr;
-    } else if (e != nullptr) {
+    if (e != nullptr && has_answer && grant.role == ROLE_NONE) {
         close_entry(e);
+    } else if (e != nullptr) {
+        e->grant = has_answer ? grant : e->grant;
+        e->confirmed = has_answer ? now : e->confirmed;
+        e->due = after(now, has_answer ? SESSION_CONFIRM_AFTER_MS : SESSION_CONFIRM_AGAIN_MS);
+        e->refresh_token = TAKE(token);
+        e->is_confirming = false;
     }
     (void)pthread_cond_broadcast(&s->confirmation_ended);
     (void)pthread_mutex_unlock(&s->lock);

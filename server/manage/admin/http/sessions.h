@@ -23,6 +23,7 @@ constexpr int SESSION_MS = 12 * 60 * 60 * 1000;
 constexpr int SESSION_CONFIRMED_MS = 15 * 60 * 1000;
 /* earlier, so that no long response is cut off */
 constexpr int SESSION_CONFIRM_AFTER_MS = 10 * 60 * 1000;
+constexpr int SESSION_CONFIRM_AGAIN_MS = 30 * 1000; /* after the provider gave no answer */
 constexpr int SESSION_LINK_MS = 2 * 60 * 1000;
 constexpr int SESSIONS_MAX = 256;     /* beyond this, the oldest is evicted */
 constexpr int SESSIONS_OF_TOKEN = 16; /* per token or person, so that one cannot evict all others */
@@ -49,6 +50,7 @@ struct grant {
     struct moment ends;               /* expiry, set by the functions below */
     bool is_from_provider;
     uint8_t subject[TOKEN_HASH_SIZE]; /* then the hash of the person's ID at the provider */
+    bool follows_user_info;           /* see struct oidc_identity */
 };
 
 /* The browser that redeemed a link. */
@@ -124,13 +126,13 @@ struct credentials sessions_credentials(struct sessions *s, const char *secret, 
 [[nodiscard]] bool sessions_find(
     const struct credentials *credentials, struct moment now, struct grant *ret_grant);
 
-/* Asks the provider about the person of @grant. Returns the present role, or ROLE_NONE, and updates
- * grant->networks. It may replace the malloc()ed *@refresh_token. */
-typedef enum role session_confirmer(void *data, struct grant *grant, char **refresh_token);
+/* Asks the provider about the person of @grant, and updates its role and networks; ROLE_NONE is a
+ * refusal. Returns false if there was no answer. It may replace the malloc()ed *@refresh_token. */
+typedef bool session_confirmer(void *data, struct grant *grant, char **refresh_token);
 
-/* If the session of @credentials is due for a confirmation, gives it the role that @confirm
- * returns, or ends it. Other callers for that session wait meanwhile, as a refresh token may work
- * only once. */
+/* If the session of @credentials is due for a confirmation, gives it the role that @confirm finds,
+ * or ends it. Without an answer, it stays as it is. Other callers for that session wait meanwhile,
+ * as a refresh token may work only once. */
 void sessions_confirm(
     const struct credentials *credentials,
     struct moment now,
