@@ -384,6 +384,13 @@ void kea_take_classes(struct kea_import *in)
     for (struct tree *o = in->classes; o != nullptr; o = o->next) {
         take_class(in, o);
     }
+    for (const struct plan_name *named = in->named; named != nullptr; named = named->next) {
+        struct plan_class *c = plan_class(in->plan, plan_class_name(in->plan, named->name), 0);
+
+        if (c != nullptr) {
+            c->is_blocked = strcmp(named->name, "DROP") == 0;
+        }
+    }
     for (const struct kea_partial *partial = in->partial; partial != nullptr;
          partial = partial->next) {
         take_partial(in, partial);

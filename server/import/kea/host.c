@@ -135,6 +135,7 @@ static void take_classes(struct kea_import *in, struct tree *o, struct plan_name
 {
     for (const struct tree *i = tree_list(o, "client-classes"); i != nullptr; i = i->next) {
         plan_add_name(in->plan, list, plan_class_name(in->plan, i->text));
+        plan_add_name(in->plan, &in->named, i->text);
     }
 }
 
@@ -175,6 +176,9 @@ static bool is_passed_over(const struct kea_import *in, struct tree *o)
 static void take_ipv6(struct kea_import *in, struct tree *o, struct plan_reservation *r)
 {
     r->client_id = r->circuit_id = nullptr;
+    if (in->line_by_mac6 == 0 && tree_text(o, "hw-address") != nullptr) {
+        in->line_by_mac6 = o->line;
+    }
     kea_take_reserved6(in, o, r);
 }
 

@@ -132,6 +132,13 @@ void kea_take_link(struct kea_import *in, struct tree *o, struct plan_network *n
     if (interface_id != nullptr) {
         plan_add_name(
             in->plan, &network->interface_ids, match_octets(in->plan, bytes_of_text(interface_id)));
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            o->line,
+            "the interface-id of %s: it counts only if the relay sends no global link-address; "
+            "otherwise that must be in the subnet, or under links",
+            tree_subject(o));
     }
     if (tree_text_is(o, "rapid-commit", "true")) {
         network->rapid_commit = "yes";

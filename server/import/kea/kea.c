@@ -309,6 +309,29 @@ static bool is_behind_relay(const struct kea_import *in, struct tree *o)
                                   : tree_list(o, "relay") != nullptr;
 }
 
+/* Returns whether the subnet @o is the first on its @interface. Kea takes a later one for clients
+ * outside the classes of the first, whereas an interface has one network here. */
+static bool take_interface(struct kea_import *in, struct tree *o, const char *interface)
+{
+    struct tree *first = name_index_find(&in->interfaces, interface);
+
+    if (first == nullptr) {
+        name_index_put(&in->interfaces, &in->plan->arena, interface, o);
+    } else if (
+        tree_text(first, "client-class") != nullptr ||
+        tree_list(first, "client-classes") != nullptr) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            o->line,
+            "the subnet %s as the second one of %s: its clients there get no address; move it into "
+            "the network of the first",
+            tree_text(o, "subnet") == nullptr ? "(none)" : tree_text(o, "subnet"),
+            interface);
+    }
+    return first == nullptr;
+}
+
 /* A subnet outside a shared network becomes a network of its own. It is named after its interface,
  * unless that name is taken or the subnet is behind a relay. */
 static void take_lone_subnet(struct kea_import *in, struct tree *o, struct kea_lookup lookup)
@@ -325,12 +348,8 @@ static void take_lone_subnet(struct kea_import *in, struct tree *o, struct kea_l
     by_number =
         plan_text(in->plan, "subnet%s-%u", plan_is_ipv6(in->plan) ? "6" : "", (unsigned)number);
     in->last_id = (unsigned)number;
-    if (interface != nullptr &&
-        (is_behind_relay(in, o) || plan_has_name(in->interfaces, interface))) {
+    if (interface != nullptr && (is_behind_relay(in, o) || !take_interface(in, o, interface))) {
         interface = nullptr;
-    }
-    if (interface != nullptr) {
-        plan_add_name(in->plan, &in->interfaces, interface);
     }
     network = import_network(
         in->plan,
@@ -398,6 +417,14 @@ static void take_networks(struct kea_import *in, struct tree *top)
     }
 }
 
+/* Returns the quarantine that the owner has chosen, or nullptr. config-get prints Kea's default. */
+static const char *probation_of(struct kea_import *in, struct tree *top)
+{
+    static const char key[] = "decline-probation-period";
+
+    return tree_text_is(top, key, "86400") ? nullptr : kea_duration(in, top, key);
+}
+
 /* Applies the global parameters to each network. */
 static void apply_params(struct kea_import *in, struct tree *top, const char *network_param)
 {
@@ -405,6 +432,7 @@ static void apply_params(struct kea_import *in, struct tree *top, const char *ne
     bool is_one_by_mac = tree_text_is(top, "match-client-id", "false");
     bool is_echo_off = tree_text_is(top, "echo-client-id", "false");
     bool serves_bootp = kea_has_hook(top, "_bootp.");
+    const char *probation = probation_of(in, top);
 
     if (tree_text_is(top, "authoritative", "true")) {
         plan_set_authoritative(p, "yes");
@@ -416,6 +444,7 @@ static void apply_params(struct kea_import *in, struct tree *top, const char *ne
             n->match_client_id = nullptr; /* our default */
         }
         n->echo_client_id = is_echo_off ? "no" : nullptr;
+        n->probation = probation;
         n->bootp = serves_bootp ? "dynamic" : nullptr;
         if (*network_param_of(in, n) == nullptr) {
             *network_param_of(in, n) = network_param;
@@ -435,6 +464,22 @@ static void note_edges(struct plan *p, struct tree *top)
             compatibility->line,
             "\"exclude-first-last-24\": new clients may get addresses that end with .0 and .255; "
             "exclude these from the pools");
+    }
+}
+
+/* Kea does not see the frames of DHCPv6, and takes the MAC address from the DUID. We do not,
+ * because a cloned DUID would then get the address of another host. */
+static void note_macs(struct kea_import *in)
+{
+    if (in->line_by_mac6 != 0) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            in->line_by_mac6,
+            "IPv6 reservations by hw-address: Kea compared it with the MAC address in the DUID, "
+            "and "
+            "the nodes compare it with that of the sender; for a host whose DUID comes from "
+            "another adapter, write its duid");
     }
 }
 
@@ -464,6 +509,7 @@ static void take_all(struct kea_import *in, struct tree *top)
     kea_order_classes(in);
     kea_spread_flags(in->plan);
     note_edges(in->plan, top);
+    note_macs(in);
     top->subject = nullptr; /* the rest concerns the server itself */
     kea_note_rest(in, top);
 }

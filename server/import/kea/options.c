@@ -251,24 +251,36 @@ struct found {
     bool is_hex;       /* @data is hex */
 };
 
+/* Returns the definition of @code in @space, which is nullptr for the top level; or nullptr. */
+static struct plan_definition *definition_of(
+    const struct kea_import *in, const char *space, uint64_t code)
+{
+    for (struct plan_definition *d = in->plan->definitions; d != nullptr; d = d->next) {
+        const char *dot = strrchr(d->spec.name, '.'); /* see defined_name() */
+        const struct bytes own =
+            bytes_of(d->spec.name, dot == nullptr ? 0 : (size_t)(dot - d->spec.name));
+
+        if (d->spec.code == code &&
+            bytes_equal(own, bytes_of_text(space == nullptr ? "" : space))) {
+            return d;
+        }
+    }
+    return nullptr;
+}
+
 static struct found find(struct kea_import *in, struct tree *o)
 {
     const char *space = tree_text(o, "space");
     const char *name = tree_text(o, "name");
     uint64_t code = code_of(o);
     struct found f = { .space = is_top(space) ? nullptr : space };
-    struct plan_definition *d = in->plan->definitions;
 
     if (name != nullptr) {
         f.definition = plan_definition(in->plan, defined_name(in, space, name));
         f.spec = f.space == nullptr ? option_names_in(in->plan, OPTION_NAMES_KEA, name)
                                     : kea_vendor_option(in->plan, f.space, name);
     } else if (code > 0 && code <= plan_code_max(in->plan)) {
-        while (d != nullptr && (d->spec.code != code ||
-                                (strchr(d->spec.name, '.') != nullptr) != (f.space != nullptr))) {
-            d = d->next;
-        }
-        f.definition = d;
+        f.definition = definition_of(in, f.space, code);
         f.spec = f.space == nullptr ? plan_option_spec(in->plan, (uint16_t)code) : nullptr;
     }
     f.spec = f.definition != nullptr ? &f.definition->spec : f.spec;
@@ -352,7 +364,10 @@ static void give(
     } else if (!f->is_hex && f->data != nullptr) {
         given.n_items = read_csv(in, &given, f->data, items);
     }
-    if (f->space != nullptr) {
+    if (f->space != nullptr && strcmp(f->space, kea_ntp_space) == 0 && !f->is_hex &&
+        given.n_items == 1) {
+        plan_give_item6(in->plan, list, OPTION6_NTP_SERVERS, &given, items[0]); /* RFC 5908, 4 */
+    } else if (f->space != nullptr) {
         if (f->is_hex || plan_build(in->plan, &given, &out)) {
             give_inside(in, list, &given, f->space, f->is_hex ? value : writer_done(&out));
         }
@@ -401,9 +416,17 @@ static bool take_special(
 {
     bool is_ipv6 = plan_is_ipv6(in->plan);
     uint16_t code = f->spec == nullptr || f->space != nullptr ? 0 : f->spec->code;
+    bool is_param = code == (is_ipv6 ? OPTION6_PREFERENCE : OPTION_SERVER_IDENTIFIER) &&
+                    in->network_param != nullptr;
 
-    if (code == (is_ipv6 ? OPTION6_PREFERENCE : OPTION_SERVER_IDENTIFIER) &&
-        in->network_param != nullptr) {
+    if (is_param && tree_list(o, "client-classes") != nullptr) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            given->line,
+            "%s for some classes: all clients of a network get the same value here",
+            given->name);
+    } else if (is_param) {
         const char *items[PLAN_ITEMS_MAX] = { f->data };
 
         make_decimal(in, f->spec, items, f->data != nullptr);

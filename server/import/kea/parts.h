@@ -27,7 +27,8 @@ struct kea_import {
     const struct import_options *options;
     unsigned last_id;                /* for numbering subnets without an id, as Kea does */
     struct name_index subnet_ids;    /* those that subnets have taken */
-    struct plan_name *interfaces;    /* already used as network names */
+    struct name_index interfaces;    /* the first subnet of each, outside shared networks */
+    struct plan_name *named;         /* classes that reservations name; they need no definition */
     struct plan_name *inexpressible; /* classes whose test cannot be expressed */
     struct kea_required *required;
     struct plan_name *only_if_required; /* classes evaluated only where required */
@@ -40,6 +41,7 @@ struct kea_import {
     struct tree *classes;     /* client-classes */
     const char *suffix;       /* ddns-qualifying-suffix of the current scope; or nullptr */
     struct tree *updates;     /* "dhcp-ddns", if DDNS is imported; or nullptr */
+    unsigned line_by_mac6;    /* of the first IPv6 reservation by MAC address; or 0 */
     bool is_known_used;
     bool is_spawning; /* a template class is being resolved */
     /* Receives the current network's server identifier, or its DHCPv6 preference; or nullptr. */

@@ -5,6 +5,10 @@
 
 /* Imports Kea's vendor option spaces (vendor-N) as DHCPv4 option 125 or DHCPv6 option 17. */
 
+/* A cable modem asks for its sub-options inside the vendor option, and not for the option itself.
+ * The nodes do not read that list, so they send the option to all. */
+constexpr uint32_t CABLE_LABS = 4491;
+
 const char kea_ntp_space[] = "v6-ntp-server-suboptions";
 
 static const struct option_spec *built_in6(const char *space, const char *name)
@@ -73,6 +77,7 @@ static struct kea_vendor *vendor(struct kea_import *in, uint32_t enterprise, uns
         if (*at != nullptr) {
             (*at)->enterprise = enterprise;
             (*at)->line = line;
+            (*at)->is_forced = enterprise == CABLE_LABS;
         }
     }
     return *at;
@@ -93,7 +98,10 @@ bool kea_give_vendor(
         return false;
     }
     if (plan_is_ipv6(in->plan)) {
-        plan_give_vendor6(in->plan, list, (uint32_t)enterprise, given, value);
+        struct plan_given sent = *given;
+
+        sent.is_forced = given->is_forced || enterprise == CABLE_LABS;
+        plan_give_vendor6(in->plan, list, (uint32_t)enterprise, &sent, value);
         return true;
     }
     v = vendor(in, (uint32_t)enterprise, given->line);

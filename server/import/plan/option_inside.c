@@ -49,6 +49,30 @@ void plan_give_inside(
             bytes_format_hex(value, 0, hex, sizeof hex)));
 }
 
+void plan_give_item6(
+    struct plan *p,
+    struct plan_option **list,
+    uint16_t code,
+    const struct plan_given *given,
+    const char *item)
+{
+    const struct plan_scope scope = { .options = *list };
+    const struct plan_option *before = plan_option_of(&scope, code);
+    const char *items[PLAN_ITEMS_MAX + 1];
+    struct plan_given all = *given;
+    unsigned n = 0;
+
+    for (; before != nullptr && n < before->n_items && n < PLAN_ITEMS_MAX; n++) {
+        items[n] = before->items[n];
+    }
+    items[n++] = item;
+    all.spec = option6_spec(code);
+    all.items = items;
+    all.n_items = n;
+    all.is_forced = given->is_forced || (before != nullptr && before->is_forced);
+    plan_give(p, list, &all);
+}
+
 void plan_give_vendor6(
     struct plan *p,
     struct plan_option **list,
@@ -56,25 +80,13 @@ void plan_give_vendor6(
     const struct plan_given *given,
     struct bytes value)
 {
-    const struct plan_scope scope = { .options = *list };
-    const struct plan_option *before = plan_option_of(&scope, OPTION6_VENDOR_OPTIONS);
-    const char *items[PLAN_ITEMS_MAX + 1];
     char hex[2 * OPTION_VALUE_MAX + 1];
-    struct plan_given all = *given;
-    unsigned n = 0;
-
-    for (; before != nullptr && n < before->n_items && n < PLAN_ITEMS_MAX; n++) {
-        items[n] = before->items[n];
-    }
-    items[n++] = plan_text(
+    const char *item = plan_text(
         p,
         "%u %u 0x%s",
         enterprise,
         given->spec->code,
         bytes_format_hex(value, 0, hex, sizeof hex));
-    all.spec = option6_spec(OPTION6_VENDOR_OPTIONS);
-    all.items = items;
-    all.n_items = n;
-    all.is_forced = given->is_forced || (before != nullptr && before->is_forced);
-    plan_give(p, list, &all);
+
+    plan_give_item6(p, list, OPTION6_VENDOR_OPTIONS, given, item);
 }

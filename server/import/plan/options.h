@@ -76,6 +76,14 @@ void plan_give_inside(
     const struct plan_given *given,
     struct bytes value);
 
+/* Appends @item to the values of the DHCPv6 option @code. */
+void plan_give_item6(
+    struct plan *p,
+    struct plan_option **list,
+    uint16_t code,
+    const struct plan_given *given,
+    const char *item);
+
 /* Appends the sub-option given->spec of the vendor @enterprise to DHCPv6 option 17. */
 void plan_give_vendor6(
     struct plan *p,

@@ -250,7 +250,7 @@ struct plan_network {
     bool is_closed;            /* see enum plan_reach */
     /* Network-wide parameters, in the syntax of network.yaml; nullptr: not set. */
     const char *authoritative, *server_identifier, *always_broadcast, *bootp, *bootp_lease_time;
-    const char *match_client_id, *echo_client_id, *rapid_commit;
+    const char *match_client_id, *echo_client_id, *rapid_commit, *probation;
     const char *conflict_detection; /* applies to each of its subnets */
     struct plan_scope scope;
     struct plan_subnet *subnets, *last_subnet;

@@ -341,6 +341,10 @@ static void write_network(struct yaml_out *y, const struct plan *p, const struct
     yaml_out_switch(y, "echo-client-id", n->echo_client_id);
     yaml_out_switch(y, "always-broadcast", n->always_broadcast);
     yaml_out_switch(y, "rapid-commit", n->rapid_commit);
+    yaml_out_pair(
+        y,
+        "probation",
+        n->probation != nullptr || n->ipv6 == nullptr ? n->probation : n->ipv6->probation);
     yaml_out_pair(y, "bootp", n->bootp);
     yaml_out_pair(y, "bootp-lease-time", n->bootp_lease_time);
     write_times(y, &n->scope);
