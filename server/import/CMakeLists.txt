@@ -58,6 +58,7 @@ add_library(import STATIC
   export/leases6.c
   export/rsc6.c
   export/rsc_charset.c
+  export/routes.c
   export/rsc_lists.c
   export/rsc_out.c
   export/rsc_reservations.c

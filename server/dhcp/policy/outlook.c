@@ -1,6 +1,7 @@
 #include "server/dhcp/policy/outlook.h"
 
 #include "base/reader.h"
+#include "proto/dhcp/classless.h"
 #include "proto/dhcp/option.h"
 #include "proto/dhcp6/option.h"
 #include "server/dhcp/policy/scopes.h"
@@ -83,7 +84,7 @@ enum outlook_value outlook_gateway(const struct settings *s, const struct outloo
     if (o->kind != OUTLOOK_ADDRESS4) {
         return OUTLOOK_NONE;
     }
-    if (scopes_has_default_route(option_of(s, o, OPTION_CLASSLESS_ROUTES).value)) {
+    if (classless_has_default(option_of(s, o, OPTION_CLASSLESS_ROUTES).value)) {
         return OUTLOOK_GIVEN;
     }
 

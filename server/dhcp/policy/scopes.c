@@ -1,7 +1,6 @@
 #include "server/dhcp/policy/scopes.h"
 
 #include "base/check.h"
-#include "base/reader.h"
 
 /*
  * A class can rank `behind` other scopes, because "phones get this router unless the subnet has
@@ -118,20 +117,4 @@ void chosen_replace(struct chosen *c, uint16_t code, struct bytes value)
     if (i < c->n) {
         c->at[i].value = value;
     }
-}
-
-/* Each route has a prefix length, the significant octets of the destination, and a gateway. */
-bool scopes_has_default_route(struct bytes routes)
-{
-    struct reader r = reader_of(routes);
-
-    while (r.rest.n > 0) {
-        const uint8_t width = reader_u8(&r);
-
-        if (width == 0) {
-            return true;
-        }
-        (void)reader_take(&r, (width + 7u) / 8 + 4);
-    }
-    return false;
 }

@@ -65,7 +65,4 @@ void chosen_replace(struct chosen *c, uint16_t code, struct bytes value);
 /* Returns the option with @code, or nullptr. */
 const struct reply_option *chosen_find(const struct chosen *c, uint16_t code);
 
-/* Returns whether the classless static @routes (RFC 3442) include a default route. */
-bool scopes_has_default_route(struct bytes routes);
-
 #endif

@@ -248,6 +248,7 @@ const struct settings *export_prepare(
 {
     struct settings *copy = arena_array(&p->arena, 1, sizeof *copy);
     struct network *networks = arena_array(&p->arena, settings->n_networks, sizeof *networks);
+    bool has_completed = false;
 
     if (copy == nullptr || networks == nullptr) {
         return settings;
@@ -281,11 +282,13 @@ const struct settings *export_prepare(
         give_domain(p, settings, made);
         for (unsigned k = 0; k < n->n_subnets && subnets != nullptr; k++) {
             subnets[k] = n->subnets[k];
+            has_completed |= export_complete_routes(p, settings, n, &subnets[k]);
             split_reservations(p, &subnets[k].reservations, &subnets[k].n_reservations, is_by_mac);
         }
         made->subnets = subnets == nullptr ? n->subnets : subnets;
     }
     copy->networks = networks;
+    export_note_routes(p, settings, has_completed);
     return copy;
 }
 

@@ -116,4 +116,13 @@ void export_note_unsupported(struct plan *p, const struct network *n, const char
 /* Writes the ranges of @pool without its exclusions. Returns their number. */
 unsigned export_ranges(const struct pool *pool, struct ip4_range ranges[EXCLUDES_MAX + 1]);
 
+/* Adds the default route to the classless static routes of @s, a copy of a subnet of @n. Returns
+ * whether the subnet's own lacked one. */
+bool export_complete_routes(
+    struct plan *p, const struct settings *settings, const struct network *n, struct subnet *s);
+
+/* Reports the scopes outside subnets whose default route cannot be written. @has_completed is true
+ * if export_complete_routes() has returned so. */
+void export_note_routes(struct plan *p, const struct settings *settings, bool has_completed);
+
 #endif

@@ -1,7 +1,9 @@
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "server/config/settings_file.h"
 #include "server/import/compare/compare.h"
 #include "server/import/export/export.h"
@@ -319,4 +321,62 @@ TEST(a_subnet_without_a_kea_id_has_the_one_of_its_prefix)
             "networks: [{name: lan, subnets: [{subnet: 10.0.0.0/24}]}]\n",
             "\"id\": 83886080,"),
         1);
+}
+
+/* Returns the export of @yaml, in lower case and without colons. */
+static char *bare_export(const char *format, const char *yaml, unsigned *ret_told)
+{
+    static struct config_problems problems;
+    struct settings_file *settings = nullptr;
+    CLEANUP(plan_freep) struct plan *notes = nullptr;
+    size_t n = 0;
+
+    assert_int_equal(settings_file_parse(bytes_of_text(yaml), &problems, &settings), 0);
+    assert_int_equal(plan_new(&notes), 0);
+
+    char *text = export_format_by_name(format)->write(notes, &settings->value);
+
+    for (const char *c = text; *c != '\0'; c++) {
+        text[n] = (char)tolower((unsigned char)*c);
+        n += *c != ':';
+    }
+    text[n] = '\0';
+    *ret_told = notes->n_notes[PLAN_LEFT_OUT];
+    (void)settings_file_free(settings);
+    return text;
+}
+
+TEST(classless_routes_get_the_default_route_that_the_nodes_add)
+{
+    static const char yaml[] =
+        "options: {classless-static-routes: ['10.5.0.0/16 10.0.0.9']}\n"
+        "networks:\n"
+        "- name: a\n"
+        "  subnets:\n"
+        "  - subnet: 10.0.0.0/24\n"
+        "    options: {routers: [10.0.0.1, 10.0.0.7]}\n"
+        "    pools: [{range: 10.0.0.50-10.0.0.59}, {range: 10.0.0.60-10.0.0.69, options: {routers: "
+        "10.0.0.2}}]\n"
+        "    reservations:\n"
+        "    - hw-address: '02:00:00:00:00:01'\n"
+        "      address: 10.0.0.20\n"
+        "      options: {classless-static-routes: ['10.6.0.0/16 10.0.0.9']}\n";
+    static const char *const formats[] = { "kea", "dhcpd", "dnsmasq" };
+    unsigned n_told = 0;
+
+    FOREACH(format, formats, ARRAY_LENGTH(formats)) {
+        AUTO_FREE char *text = bare_export(*format, yaml, &n_told);
+
+        assert_non_null(strstr(text, "100a050a000009000a000001"));
+        assert_non_null(strstr(text, "100a050a000009000a000002"));
+        assert_non_null(strstr(text, "100a060a000009000a000001"));
+        assert_int_equal(n_told, 0);
+    }
+    free(bare_export(
+        "kea",
+        "networks: [{name: a, subnets: [{subnet: 10.0.0.0/24, options: {routers: 10.0.0.1}}]}]\n"
+        "classes: [{name: b, match: {vendor-class: b},\n"
+        "  options: {classless-static-routes: ['10.5.0.0/16 10.0.0.9']}}]\n",
+        &n_told));
+    assert_int_equal(n_told, 1);
 }

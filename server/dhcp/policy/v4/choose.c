@@ -4,6 +4,7 @@
 
 #include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
+#include "proto/dhcp/classless.h"
 #include "proto/dhcp/option.h"
 #include "storage/settings/names.h"
 
@@ -113,21 +114,17 @@ static void add_zone(struct choice *c, const struct choose_facts *f)
     }
 }
 
-/* Completes classless static routes by a default route through the first router, because a client
- * that gets them ignores `routers` (RFC 3442). */
+/* Completes classless static routes by a default route through the first router. */
 static void add_default_route(struct choice *c)
 {
     const struct reply_option *routes = chosen_find(&c->chosen, OPTION_CLASSLESS_ROUTES);
     const struct reply_option *routers = chosen_find(&c->chosen, OPTION_ROUTERS);
     struct writer w = writer_of(c->routes, sizeof c->routes);
 
-    if (routes == nullptr || routers == nullptr || routers->value.n < 4 ||
-        scopes_has_default_route(routes->value)) {
+    if (routes == nullptr || routers == nullptr) {
         return;
     }
-    writer_bytes(&w, routes->value);
-    writer_u8(&w, 0);
-    writer_bytes(&w, bytes_slice(routers->value, 0, 4));
+    classless_complete(routes->value, routers->value, &w);
     if (!w.overrun) {
         chosen_replace(&c->chosen, OPTION_CLASSLESS_ROUTES, writer_done(&w));
     }
