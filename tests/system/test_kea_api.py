@@ -71,6 +71,13 @@ def index(node):
     return node.sql("select count(*), max(version) from reservations")
 
 
+def test_both_lists_of_subnets_agree_and_null_is_no_argument(node):
+    body = json.dumps({"command": "subnet4-list", "arguments": None})
+    [answer] = post(node, body, JSON | basic(node.tokens["read"]), "/kea/4")[2]
+    listed = {s["subnet"]: s["shared-network-name"] for s in answer["arguments"]["subnets"]}
+    assert listed == {s["subnet"]: None for s in ask(node, "config-get")["Dhcp4"]["subnet4"]} != {}
+
+
 def test_subnets_keep_their_ids(node):
     before = ids(node, 4), ids(node, 6)
     assert before[0] == {"192.168.77.0/24": 7, "10.4.0.0/16": FAR}
@@ -246,6 +253,11 @@ def test_pages_have_everything_once(node, tmp_path):
     assert seen == [address(i) for i in range(700)]
     assert [lease["ip-address"] for lease in ask(node, "lease4-get-by-hostname", {"hostname": "same"})["leases"]] == seen
     assert ask(node, "lease4-get-all", {"subnets": [7]}, 3) == {"leases": []}
+    for arguments in {"state": 0}, {"state": "assigned", "subnet-id": FAR}:
+        assert [lease["ip-address"] for lease in ask(node, "lease4-get-by-state", arguments)["leases"]] == seen
+    for arguments in {"state": 1}, {"state": "released"}, {"state": 0, "subnet-id": 7}:
+        assert ask(node, "lease4-get-by-state", arguments, 3) == {"leases": []}
+    assert "'state'" in ask(node, "lease4-get-by-state", {"state": "lost"}, 1)
 
 
 def test_a_deleted_lease_keeps_its_address_from_others(node):

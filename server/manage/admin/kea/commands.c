@@ -42,6 +42,7 @@ static const struct kea_member of_lease_get_all[] = { OPTIONAL("subnets", KEA_NU
 static const struct kea_member of_client_id[] = { REQUIRED("client-id", KEA_TEXT), END };
 static const struct kea_member of_duid[] = { REQUIRED("duid", KEA_TEXT), END };
 static const struct kea_member of_hostname[] = { REQUIRED("hostname", KEA_TEXT), END };
+static const struct kea_member of_state[] = { REQUIRED("state", KEA_ANY), OPTIONAL("subnet-id", KEA_NUMBER), END };
 static const struct kea_member of_hw_address[] = { REQUIRED("hw-address", KEA_TEXT), END };
 static const struct kea_member of_lease_page[] = {
     REQUIRED("from", KEA_TEXT), REQUIRED("limit", KEA_NUMBER), END,
@@ -96,7 +97,7 @@ static const struct {
     { "config-write",          "every change is stored at once, on all nodes"                              },
     { "config-test",           "check a network.yaml with `leasehold settings check`"                      },
     { "config-*",              USE_SETTINGS                                                                },
-    { "network[46]-[lg]*",     "subnet4-list and subnet6-list name the network of each subnet"             },
+    { "network[46]-[lg]*",     "GET /v1/networks lists the networks with their subnets"                    },
     { "subnet[46]-*",          USE_SETTINGS                                                                },
     { "network[46]-*",         USE_SETTINGS                                                                },
     { "class-*",               USE_SETTINGS                                                                },
@@ -239,6 +240,9 @@ static json_t *read_request(struct kea_call *c)
 
     json_t *body = http_json_body(c->request, &answer);
 
+    if (json_is_null(json_object_get(body, "arguments"))) { /* as Go writes an empty map */
+        (void)json_object_del(body, "arguments");
+    }
     if (body == nullptr) {
         (void)kea_fail_like(c, &answer);
     } else if (!json_is_object(body)) {

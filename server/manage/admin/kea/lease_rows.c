@@ -24,6 +24,8 @@ struct reading {
     struct lease_address addresses[ROWS_MAX_OF_CALL];
     unsigned n;
     struct kea_lease *leases; /* in the call's arena */
+    bool has_state;
+    enum kea_state state;
     bool has_subnets;
     size_t n_subnets;
     uint32_t subnets[]; /* sorted */
@@ -118,7 +120,7 @@ static struct kea_lease *add(
     struct reading *b = call->input;
 
     l.state = kea_state_of(&t, replica_cluster_time(sources->replica));
-    if (l.state == KEA_STATE_NONE) {
+    if (l.state == KEA_STATE_NONE || (b->has_state && l.state != b->state)) {
         return nullptr;
     }
 
@@ -306,6 +308,8 @@ bool kea_leases_walk(
         return false;
     }
     b->is_ipv6 = kea_is_ipv6(c);
+    b->has_state = walk->state != nullptr;
+    b->state = b->has_state ? *walk->state : KEA_STATE_NONE;
     b->has_subnets = walk->subnets != nullptr;
     for (; b->n_subnets < n_subnets; b->n_subnets++) {
         b->subnets[b->n_subnets] =

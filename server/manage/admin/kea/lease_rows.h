@@ -36,6 +36,7 @@ typedef void kea_lease_visitor(const struct kea_lease *l, void *data);
 struct kea_lease_walk {
     const struct lease_address *after; /* nullptr: from the start */
     const json_t *subnets;             /* a list of subnet ids; nullptr: all */
+    const enum kea_state *state;       /* nullptr: any */
     size_t limit;
 };
 

@@ -62,6 +62,40 @@ void kea_lease_get_all(struct kea_call *c)
     answer_walk(c, (struct kea_lease_walk){ .subnets = subnets, .limit = SIZE_MAX }, false);
 }
 
+/* Reads a state by Kea's number or name. No lease is listed in those beyond KEA_STATE_EXPIRED. */
+static bool read_state(struct kea_call *c, enum kea_state *ret_state)
+{
+    static const char *const names[] = {
+        "assigned", "declined", "expired-reclaimed", "released", "registered"
+    };
+    const json_t *given = json_object_get(c->arguments, "state");
+
+    for (int i = 0; i < (int)ARRAY_LENGTH(names); i++) {
+        if (json_is_integer(given) ? json_integer_value(given) == i
+                                   : strcmp(member_text(c->arguments, "state"), names[i]) == 0) {
+            *ret_state = i <= KEA_STATE_EXPIRED ? (enum kea_state)i : KEA_STATE_NONE;
+            return true;
+        }
+    }
+    return kea_say(
+        c, KEA_ERROR, "'state': expected 0 to 4, or a name such as assigned or declined");
+}
+
+void kea_lease_get_by_state(struct kea_call *c)
+{
+    json_t *id = json_object_get(c->arguments, "subnet-id");
+    json_auto_t *subnets = json_integer_value(id) == 0 ? nullptr : json_array();
+    enum kea_state state = KEA_STATE_NONE;
+
+    (void)json_array_append(subnets, id);
+    if (read_state(c, &state)) {
+        answer_walk(
+            c,
+            (struct kea_lease_walk){ .subnets = subnets, .state = &state, .limit = SIZE_MAX },
+            false);
+    }
+}
+
 void kea_lease_get_page(struct kea_call *c)
 {
     bool is_first = strcmp(member_text(c->arguments, "from"), "start") == 0;

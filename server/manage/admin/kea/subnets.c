@@ -204,7 +204,7 @@ void kea_subnet_list(struct kea_call *c)
 
             (void)json_object_set_new(
                 o, "subnet", json_string(kea_subnet_format(&all.at[i], prefix)));
-            (void)json_object_set_new(o, "shared-network-name", json_string(all.at[i].network));
+            (void)json_object_set_new(o, "shared-network-name", json_null()); /* as config-get */
             kea_list_add(&out, o);
         }
         if (kea_list_close(c, &out, nullptr, "}")) {
