@@ -25,7 +25,7 @@ static const struct option_spec any_number = { .max = UINT32_MAX };
 
 struct parameter {
     uint32_t key;
-    const char *value; /* after the '=' */
+    size_t value; /* where that begins in @text */
     char text[PARAMETER_MAX];
 };
 
@@ -57,7 +57,7 @@ static bool parse_parameter(struct parameter *p)
 {
     char *equals = strchr(p->text, '=');
 
-    p->value = equals == nullptr ? "" : equals + 1;
+    p->value = strcspn(p->text, "=") + (equals != nullptr);
     if (equals != nullptr) {
         *equals = '\0';
     }
@@ -89,16 +89,18 @@ static bool build_alpn(const char *names, struct writer *out)
 
 static bool build_parameter_value(const struct parameter *p, struct writer *out)
 {
+    const char *value = p->text + p->value;
+
     if (p->key == KEY_ALPN) {
-        return build_alpn(p->value, out);
+        return build_alpn(value, out);
     }
     if (p->key == KEY_NO_DEFAULT_ALPN) {
-        return *p->value == '\0';
+        return *value == '\0';
     }
     if (p->key == KEY_PORT) {
-        return option_build_u16(&any_number, p->value, out) == 0;
+        return option_build_u16(&any_number, value, out) == 0;
     }
-    return *p->value != '\0' && option_build_data(p->value, out) == 0;
+    return *value != '\0' && option_build_data(value, out) == 0;
 }
 
 static bool build_parameters(struct parameter *list, unsigned n, struct writer *out)
@@ -121,13 +123,7 @@ static bool build_parameters(struct parameter *list, unsigned n, struct writer *
             return false;
         }
         writer_close_u16(out, at);
-        if (first != n - 1) {
-            const char *value = list[n - 1].value;
-            size_t offset = (size_t)(value - list[n - 1].text);
-
-            list[first] = list[n - 1];
-            list[first].value = *value == '\0' ? "" : list[first].text + offset;
-        }
+        list[first] = list[n - 1];
     }
     return true;
 }

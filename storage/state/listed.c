@@ -39,7 +39,7 @@ static uint64_t client_of(const struct hold_row *row)
 /* Returns the signature of the lists that the address of @row is on only by its lease; or 0. */
 static uint64_t lists_by_lease(const struct store *s, const struct hold_row *row)
 {
-    if (row == nullptr || hold_row_period(row)->state != LEASE_BOUND ||
+    if (hold_row_period(row)->state != LEASE_BOUND ||
         (row->is_ipv6 && row->v6.prefix.length != IP6_BITS)) {
         return 0;
     }
@@ -201,7 +201,8 @@ static int follow_lease(
 {
     const struct ip address = hold_row_at(next != nullptr ? next : old).network;
     const struct listed_address *known = listed_table_find(network_map_listed(a->s->map), address);
-    const uint64_t before = lists_by_lease(a->s, old), after = lists_by_lease(a->s, next);
+    const uint64_t before = old == nullptr ? 0 : lists_by_lease(a->s, old);
+    const uint64_t after = next == nullptr ? 0 : lists_by_lease(a->s, next);
 
     if (after != 0) {
         return put(a, (struct listed_address){ address, after, client_of(next), INSTANT_NEVER });
