@@ -40,6 +40,7 @@ add_library(replication STATIC
   reached.c
   replica.c
   serving.c
+  slow_log.c
   status.c
   succession.c
   upkeep.c

@@ -75,7 +75,8 @@ static void describe_self(const struct replica *r, struct serving_view *ret_view
     ret_view->lasting_run = r->vouching.is_lasting ? r->vouching.id : 0;
     ret_view->proven_index = r->proven.index;
     ret_view->old_terms_end = r->old_terms_end;
-    ret_view->is_losing_quorum = ret_view->is_signed_on && is_losing_quorum(r);
+    ret_view->is_losing_quorum = (ret_view->is_signed_on && is_losing_quorum(r)) ||
+                                 (ret_view->knows_holds && slow_log_is_on(r));
     ret_view->has_share = claim_has_share(r);
     ret_view->is_early =
         instant_before(replica_now(r), instant_add_ms(r->upkeep.starting_until, EARLY_MS));

@@ -564,6 +564,7 @@ void upkeep_tick(struct replica *r)
     contact_update(r, now);
     update_current(r);
     disk_watch_tick(r, now);
+    slow_log_tick(r, now);
     update_status(r);
     if (store_cluster_id(r->store) != 0) { /* or the peers may be of different clusters */
         status_update_progress(&r->status, now);

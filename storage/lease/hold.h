@@ -23,9 +23,7 @@
  * a spare address for one run of a node, or a vacant hold.
  *
  * A vacant hold keeps a reserved address or prefix for a host that has not had it yet. Like a spare
- * address it has no client, and so has HOLD_SPARE too. Any node gives it, to that host alone. If a
- * client's loan of another address replaces its lease, that lease ends as a closed vacant hold, for
- * no host.
+ * address it has no client, and so has HOLD_SPARE too. Any node gives it, to that host alone.
  *
  * While a lasting run is signed on (run.h), each marked hold becomes lasting: time does not end it.
  * It stays so while it is marked, until the leader finds no such run any more.

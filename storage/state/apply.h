@@ -49,7 +49,7 @@ bool apply_yields_to_loan(
     struct instant received_at,
     struct instant lent_at);
 
-/* Withholds @at from all clients, after a loan has replaced its lease. @until is the end of that
+/* Withholds @at from other clients, after a loan has replaced its lease. @until is the end of that
  * lease's promise. Returns 0 or ERR_*. */
 [[nodiscard]] int apply_yielded(
     const struct apply_context *a, struct ip_prefix at, struct instant until);
@@ -66,6 +66,14 @@ bool apply_record_is_late(
  * command's origin, closes its hold: a client uses it, but will never get a lease in the log.
  * Returns 0 or ERR_*. */
 [[nodiscard]] int apply_refused_loan(const struct apply_context *a, struct ip_prefix at);
+
+struct hold_row;
+
+/* Like apply_refused_loan(), if the only reason is that the client has another lease. A spare
+ * address then stays held for the client of @lease, which is the row that the Bind would have
+ * written. The Bind has the timestamp @received_at. */
+[[nodiscard]] int apply_overtaken_loan(
+    const struct apply_context *a, const struct hold_row *lease, struct instant received_at);
 
 /* Refuses an import as TAKEN if @at is a held spare address, and closes that hold. The import can
  * be repeated once the nodes have vouched. Returns 0 or ERR_*. */

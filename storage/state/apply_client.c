@@ -7,6 +7,7 @@
 #include "storage/settings/address_lists.h"
 #include "storage/state/apply.h"
 #include "storage/state/apply_event.h"
+#include "storage/state/hold_row.h"
 #include "storage/state/naming.h"
 
 /*
@@ -105,9 +106,8 @@ static struct others others_of(
                             .is_ordered = a->level >= LEVEL_OF_ONE_ORDER };
 }
 
-/* Returns whether the Bind @b records a loan that replaces the client's lease @other. The address
- * of a replaced lease is withheld from all clients. So a reserved one stays, and its host moves to
- * it at the next renewal. */
+/* Returns whether the Bind @b records a loan that replaces the client's lease @other. A reserved
+ * one stays, and its host moves to it at the next renewal. */
 static bool is_replaced_by_loan(
     const struct apply_context *a, const struct bind_command *b, const struct lease *other)
 {
@@ -396,6 +396,9 @@ int apply_bind(const struct apply_context *a, struct result *result)
     }
     if (result->outcome == OUTCOME_DONE && is_overtaken(a, b, network)) {
         result->outcome = OUTCOME_STALE;
+        return b->source == BIND_GIVEN
+                   ? apply_overtaken_loan(a, &(struct hold_row){ .v4 = row }, b->received_at)
+                   : 0;
     }
     if (result->outcome == OUTCOME_DONE && network != nullptr &&
         lacks_probe(a, old, network, facts.reserved_for_client)) {

@@ -367,14 +367,14 @@ bool apply_yields_to_loan(
            hold_yields_to_loan(t, wall_to_cluster(&a->s->wall, lent_at));
 }
 
-/* Turns the row into a closed vacant hold, which waits for every node as the lease's own hold did.
- * The row must show no lease, because the client has left it, or has never heard of it. */
+/* The closed hold stays its client's, in case the order was wrong and the client renews this
+ * address. Below FEATURE_KEPT_LOANS it becomes a vacant hold, for no host. */
 int apply_yielded(const struct apply_context *a, struct ip_prefix at, struct instant until)
 {
     struct hold_row row;
 
-    if (!hold_row_find(a->s, at, &row)) {
-        return 0;
+    if (a->level >= LEVEL_OF_KEPT_LOANS || !hold_row_find(a->s, at, &row)) {
+        return await_loan(a, at, until);
     }
 
     struct lease_period t = *hold_row_period(&row);
@@ -392,6 +392,36 @@ int apply_refused_loan(const struct apply_context *a, struct ip_prefix at)
     struct hold_row row;
 
     return find_own_spare(a, at, &row) ? tend(a, &row, never_vouched, true) : 0;
+}
+
+/* The log cannot tell which of its two addresses the client uses, but its next renewal does. So the
+ * row is written as if the loan had been recorded, and then replaced by the other lease. */
+int apply_overtaken_loan(
+    const struct apply_context *a, const struct hold_row *lease, struct instant received_at)
+{
+    const struct ip_prefix at = hold_row_at(lease);
+    struct hold_row old;
+
+    if (a->level < LEVEL_OF_KEPT_LOANS || !hold_row_find(a->s, at, &old) ||
+        !lease_period_is_marked(hold_row_period(&old)) ||
+        !hold_spare_admits(hold_row_period(&old), BIND_GIVEN, a->c->origin, received_at)) {
+        return apply_refused_loan(a, at);
+    }
+
+    struct lease_period t = *hold_row_period(lease);
+
+    apply_carry(a, hold_row_period(&old), &t);
+
+    struct lease_period closed = lease_period_ended(&t, LEASE_EXPIRED, a->now);
+    int r = old.is_ipv6 ? former_holds_carry6(a, &old.v6, &lease->v6)
+                        : former_holds_carry4(a, &old.v4, &lease->v4);
+
+    if (r != 0) {
+        return r;
+    }
+    hold_close(&t, &closed, a->now);
+    r = put_period(a, &old, *lease, &closed);
+    return r == 0 ? await_loan(a, at, hold_promise_end(&t)) : r;
 }
 
 int apply_import_over(const struct apply_context *a, struct ip_prefix at, struct result *result)

@@ -235,6 +235,10 @@ struct waiting *waiting_any(const struct waiting_table *t);
 /* Ends each pending Bind as timed out if this node is one of a pair, and the other is gone. */
 void exchange_give_up_binds(struct exchanges *x);
 
+/* Returns whether to decide the message of @h again after its Bind has timed out, because the log
+ * has turned out to be slow. Its client may then get a loan. The view of @h must be current. */
+bool exchange_retries_as_loan(const struct exchange_head *h);
+
 /* ---- backlog.c */
 
 /* The queues by priority: known clients first; within each kind, REQUEST before DISCOVER or

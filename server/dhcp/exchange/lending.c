@@ -38,7 +38,7 @@
  *
  * A node already answers by loans when its majority needs a peer that is stopping or disconnected,
  * so no client waits for the failure to be detected. It does the same while its majority needs a
- * disk that hangs, and while a pair has no leader.
+ * disk that hangs, while the log is slow (replication/slow_log.c), and while a pair has no leader.
  *
  * A client whose lease had ended before quorum was lost has no DNS name during its loan. A node
  * that starts without quorum, and has no lasting run, answers only DNS queries and requests for
@@ -287,18 +287,23 @@ struct given {
  * A client that has selected this address takes no other for the same message. But it may have got
  * a NAK for another offer just before, whose Bind is still under way. So a node of a pair dates the
  * loan late enough to replace that Bind, even if it reaches the log later. A client hardly starts
- * over so soon, before the loan is recorded.
+ * over so soon, before the loan is recorded. A node with quorum records the loan at once, but if
+ * its log is slow, that Bind may be later still.
  */
 static struct instant date_loan(
     const struct exchanges *x, const struct exchange_head *h, const struct lender *lender)
 {
     /* The greatest difference between this node's estimate of cluster time and the leader's. */
     constexpr int SKEW_MS = 1000;
+    constexpr int SLOW_LOG_MS = 10000;
 
     const struct instant now =
         wall_of(store_wall(x->store), x->proposer.cluster_time(x->proposer.data));
     const int64_t age_ms = exchanges_now(x).ms - h->arrival.received.ms;
 
+    if (lender->has_selected && h->view.has_majority && h->view.is_losing_quorum) {
+        return instant_add_ms(now, SLOW_LOG_MS - age_ms);
+    }
     if (lender->has_selected) {
         return instant_add_ms(
             now, (order_is_in_every_majority(&h->view) ? EXCHANGE_TIMEOUT_MS : -SKEW_MS) - age_ms);
@@ -841,6 +846,11 @@ static void advance(
             propose(x, view, record, loan, now);
         }
     } else if (is_over(x, loan, now)) {
+        /* A slow disk may have saved the loan too late for its first reply. The client's next
+         * message must not wait for another write. */
+        if (loan->saved_in != 0 && view->has_majority && view->is_losing_quorum) {
+            return;
+        }
         /* Keep the loan of a spare address until any restart would apply its entry. Before that,
          * the address would look like a spare one again after a restart. */
         if (view->lasting_run != 0 && loan->is_spare && view->proven_index < loan->index) {

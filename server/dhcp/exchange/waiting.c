@@ -222,3 +222,10 @@ void exchange_give_up_binds(struct exchanges *x)
         w->proposal.done(&w->proposal, &timeout);
     }
 }
+
+/* The decision may be another Bind. When that has timed out too, the message is too old. */
+bool exchange_retries_as_loan(const struct exchange_head *h)
+{
+    return h->view.has_majority && h->view.is_losing_quorum &&
+           h->now.ms - h->arrival.received.ms <= EXCHANGE_TIMEOUT_MS + ORDER_ALONE_MS;
+}

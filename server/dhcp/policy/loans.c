@@ -328,6 +328,13 @@ bool lender_has_lent(const struct lender *l, struct ip_prefix at)
     return loan != nullptr && loan->client == l->client;
 }
 
+bool lender_is_recording(const struct lender *l, struct ip_prefix at)
+{
+    const struct loan *loan = loans_find(l->loans, at);
+
+    return loan != nullptr && loan->client == l->client && loan->state != LOAN_ABANDONED;
+}
+
 void lender_count(const struct lender *l, struct ip_prefix at, struct loan_counts *counts)
 {
     const struct loan *loan = loans_find(l->loans, at);

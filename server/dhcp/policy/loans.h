@@ -118,6 +118,9 @@ bool lender_owns(const struct lender *l, const struct lease_period *t);
 /* Returns whether this node has given @at to the client. */
 bool lender_has_lent(const struct lender *l, struct ip_prefix at);
 
+/* Returns whether this node has given @at to the client, and has not abandoned that loan. */
+bool lender_is_recording(const struct lender *l, struct ip_prefix at);
+
 /* The leases that count against the limits of a client. */
 struct loan_counts {
     uint32_t of_mac, of_circuit;

@@ -313,7 +313,6 @@ TEST(a_loan_takes_the_place_of_an_earlier_bind_whose_promise_is_still_kept)
     lend_and_reunite(true, &asked, &lent);
     assert_true(is_bound(&lent));
     assert_false(is_bound(&asked));
-    assert_true(lease_period_is_spare(&machine_row(asked.address)->period)); /* it shows no lease */
     assert_int_equal(machine_renew(1, "", lent.address), MESSAGE_ACK);
     pass_hours(11);
     assert_true(is_held(asked.address) && is_held6(asked.reply.address));
@@ -356,6 +355,38 @@ TEST(a_loan_does_not_take_the_place_of_a_later_bind)
     lend_and_reunite(false, &asked, &lent);
     assert_true(is_bound(&asked));
     assert_false(is_bound(&lent));
+    pass_hours(0);
+    assert_true(is_held(lent.address) && is_held6(lent.reply.address));
+    assert_int_equal(machine_renew(2, "", lent.address), MESSAGE_NAK);
+}
+
+/* Client 1 renews the leases of @h, which the log has not kept. */
+static void assert_renewal_takes_back(const struct host *h, const struct host *other)
+{
+    assert_false(is_bound(h));
+    assert_int_equal(machine_renew(1, "", h->address), MESSAGE_ACK);
+
+    const struct last_reply6 r = ask6(MSG6(RENEW, 1, .na = h->reply.address));
+
+    assert_true(site6_lease(&r.na, h->reply.address).valid.value > 0);
+    assert_true(is_bound(h));
+    assert_int_equal(machine_row(other->address)->state, LEASE_EXPIRED);
+}
+
+TEST(but_its_client_keeps_it_by_renewing_it)
+{
+    struct host asked, lent;
+
+    lend_and_reunite(false, &asked, &lent);
+    assert_renewal_takes_back(&lent, &asked);
+}
+
+TEST(and_so_does_the_client_of_a_lease_that_a_loan_has_replaced)
+{
+    struct host asked, lent;
+
+    lend_and_reunite(true, &asked, &lent);
+    assert_renewal_takes_back(&asked, &lent);
 }
 
 /* Client 1 gets a NAK for its offer, and selects a spare address. The Bind for the offer is

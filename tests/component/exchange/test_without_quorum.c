@@ -63,6 +63,34 @@ TEST(a_node_whose_partner_stops_does_not_wait_for_the_log)
     assert_true(lease_period_is_spare(&machine_row(obtain(2))->period));
 }
 
+/* Returns the number of replies to a renewal in each family whose Bind times out, as the log turns
+ * out to be slow. */
+static unsigned renew_on_slow_log(void)
+{
+    const struct ip4 address = obtain(1);
+    const struct last_reply6 had = obtain6(1);
+    const unsigned n_sent = node.n_sent;
+
+    one_node_wait(&node, HOUR_MS);
+    assert_int_equal(client_send(&node, client_renewing(1, address)), 0);
+    assert_int_equal(site6_send(&node, MSG6(RENEW, 1, .na = had.address)), 0);
+    one_node_wait(&node, EXCHANGE_TIMEOUT_MS);
+    node.view.is_losing_quorum = true;
+    one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+    return node.n_sent - n_sent;
+}
+
+TEST(a_renewal_that_a_slow_log_has_failed_is_lent)
+{
+    assert_int_equal(renew_on_slow_log(), 2);
+}
+
+TEST(also_under_renew)
+{
+    site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
+    assert_int_equal(renew_on_slow_log(), 2);
+}
+
 TEST(a_renewal_without_quorum_is_recorded_under_renew_too)
 {
     site6_apply(&node, SETTINGS(ONLY_RENEWALS, ""));
@@ -584,7 +612,7 @@ TEST(a_late_record_ends_no_lease_and_only_its_address_waits)
 
     regain_quorum();
     assert_int_equal(machine_row(bound)->state, LEASE_BOUND);
-    assert_int_equal(machine_row(lent)->hold, HOLD_SPARE | HOLD_CLOSED);
+    assert_int_equal(machine_row(lent)->hold, HOLD_CLOSED);
     regain_quorum();
     assert_true(vouches());
     one_node_wait(&node, HOUR_MS - 10000);
@@ -605,6 +633,15 @@ TEST(the_spare_address_of_a_peer_is_neither_given_nor_refused)
     lose_quorum();
     assert_int_equal(client_send(&node, client_renewing(2, ip_as4(w.at.network))), 0);
     assert_int_equal(client_send(&node, client_selecting(1, ip_as4(w.at.network), id1)), 0);
+}
+
+TEST(a_node_with_quorum_does_not_refuse_the_request_for_it)
+{
+    struct spare_walk w = { .network = lan(), .node = 2 };
+
+    assert_true(store_next_spare(node.store, &w));
+    assert_int_equal(client_send(&node, client_selecting(1, ip_as4(w.at.network), id1)), 0);
+    assert_int_equal(count_of(REASON_LENT_BY_PEER), 1);
 }
 
 TEST(a_router_with_only_a_prefix_gets_an_address_from_the_node_that_it_asks)

@@ -354,8 +354,8 @@ static bool is_late(const struct waiting *w, struct instant now)
            now.ms - w->began.ms > EXCHANGE_TIMEOUT_MS;
 }
 
-/* Returns whether the Bind of @w has timed out because quorum was lost, and its client still waits
- * for an answer that this node can give alone. */
+/* Returns whether the Bind of @w has timed out because quorum was lost or the log is slow, and its
+ * client still waits for an answer that this node can give alone. */
 static bool is_left_alone(struct exchanges *x, const struct waiting *w, const struct result *result)
 {
     struct exchange_head *h = &x->current->head;
@@ -365,7 +365,8 @@ static bool is_left_alone(struct exchanges *x, const struct waiting *w, const st
         return false;
     }
     exchange_serving(x, &h->arrival, &h->ingress, &h->view);
-    return !h->view.has_majority && order_serves_alone(h->network, &h->view);
+    return exchange_retries_as_loan(h) ||
+           (!h->view.has_majority && order_serves_alone(h->network, &h->view));
 }
 
 /* Returns whether the Bind was refused only for lack of a probe: the reserved address was free at

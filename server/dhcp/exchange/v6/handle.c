@@ -249,6 +249,8 @@ void exchange6_give_up(struct exchanges *x, struct exchange6 *e, enum reason rea
     if (!h->view.has_majority && responder6_answers_alone(e->request.kind, h->network, &h->view)) {
         h->turn.is_alone = true;
         decide_and_act(x, e, x->proposer.cluster_time(x->proposer.data));
+    } else if (reason == REASON_NO_RESULT && exchange_retries_as_loan(h)) {
+        decide_and_act(x, e, x->proposer.cluster_time(x->proposer.data));
     }
 }
 

@@ -44,10 +44,14 @@ static struct decision renew(const struct decide_facts *f, struct grant *ret_gra
         !headroom_is_sure(&f->headroom, f->request->kind, &s.row)) {
         return silence(REASON_NO_MAJORITY);
     }
-    *ret_grant = grant_of(f, &s);
-    return ret_grant->lease.value == 0
-               ? silence(REASON_HOLD_OVER)
-               : (struct decision){ VERDICT_ACK_IN_HOLD, REASON_RENEWED_IN_HOLD, false };
+
+    const struct grant grant = grant_of(f, &s);
+
+    if (grant.lease.value == 0) {
+        return silence(REASON_HOLD_OVER);
+    }
+    *ret_grant = grant;
+    return (struct decision){ VERDICT_ACK_IN_HOLD, REASON_RENEWED_IN_HOLD, false };
 }
 
 /* ---- `without-quorum: serve` */
@@ -261,15 +265,27 @@ static bool takes_offer_back(const struct decide_facts *f)
 /* ---- Dispatch */
 
 /*
- * Returns whether to leave the message to the peer whose spare address @row is. Only that node
- * knows the client until the loan is in the log. A client that reboots may instead remember the
- * address from long ago, and then needs its NAK, so it is left to the peer only for ORDER_ALONE_MS.
+ * Returns whether to leave the REQUEST unanswered, because @row is a spare address that may be lent
+ * to the client. Only the lender knows the client until the loan is in the log, also if the hold
+ * was closed meanwhile.
+ *
+ * A client that reboots may instead remember the address from long ago, and then needs its NAK. So
+ * it is left to the lender only for ORDER_ALONE_MS, unless the log may lack loans.
  */
 static bool leaves_to_lender(const struct decide_facts *f, const struct lease *row)
 {
-    return row->node != f->lender.node &&
-           (request_is_renewal(f->request) ||
-            (f->request->kind == REQUEST_INIT_REBOOT && f->elapsed_ms < ORDER_ALONE_MS));
+    if (!lease_period_is_set_aside(&row->period) || hold_lender(&row->period) == 0) {
+        return false;
+    }
+    if (row->node == f->lender.node) {
+        return lease_period_is_closed(&row->period) &&
+               lender_is_recording(&f->lender, ip_prefix_of_host4(row->address));
+    }
+    if (f->request->kind == REQUEST_SELECTING) {
+        return !ip4_equal(f->offered, row->address);
+    }
+    return request_is_renewal(f->request) || f->elapsed_ms < ORDER_ALONE_MS ||
+           pick_is_kept(f, row->address, KEPT_BY_LOAN);
 }
 
 /* Does the work of in_hold_decide(), except for lets_rebind(). */
@@ -281,9 +297,9 @@ static bool answer(
         kind == REQUEST_SELECTING || kind == REQUEST_INIT_REBOOT || request_is_renewal(f->request);
     const bool serves = f->headroom.serves && (is_request || kind == REQUEST_DISCOVER);
     struct lease row;
-    const bool names_spare = serves && is_request &&
-                             lease_table_find(f->leases, f->request->address, &row) &&
-                             lease_period_is_open_spare(&row.period);
+    const bool has_row =
+        serves && is_request && lease_table_find(f->leases, f->request->address, &row);
+    const bool names_spare = has_row && lease_period_is_open_spare(&row.period);
 
     *ret_decision = silence(REASON_NO_MAJORITY);
     if (serves && (f->is_alone || f->is_losing_quorum || names_spare)) {
@@ -305,8 +321,12 @@ static bool answer(
             ret_decision->reason == REASON_NO_MAJORITY ? renew(f, ret_grant) : *ret_decision;
         return true;
     }
+    if (f->is_losing_quorum && !f->headroom.serves && request_is_renewal(f->request)) {
+        *ret_decision = renew(f, ret_grant);
+        return ret_decision->verdict != VERDICT_SILENT;
+    }
     *ret_decision = silence(REASON_LENT_BY_PEER);
-    return names_spare && leaves_to_lender(f, &row);
+    return has_row && leaves_to_lender(f, &row);
 }
 
 /* Returns how much of its lease of @s the client has left, as far as this node knows. */

@@ -470,13 +470,26 @@ bool assign6_admits(const struct assignment6 *g, const struct location6 *locatio
     return wanted == nullptr || classes_admit(wanted, &g->f->requester->classes);
 }
 
-/* Returns whether the IA may adopt a lease that the log lacks. Usually it may not if it has a
- * lease, or if the client has just given one up, because the renewal may then be a late copy. After
- * a recovery it more likely names a lost lease. */
-static bool may_adopt(const struct assignment6 *g)
+/* Returns whether @p is still held for the IA, although the log has ended its lease, and the
+ * client has given nothing up since. The log may have chosen wrongly between it and a loan. */
+static bool is_kept_for_ia(const struct assignment6 *g, struct prefix6 p)
 {
-    return assign6_is_renewal(g) &&
-           (g->f->is_in_doubt || (g->f->given_up_at.ms < 0 && !assign6_has_record(g)));
+    const struct requester6 *a = g->f->requester;
+    struct lease6 row;
+
+    return lease6_table_find(g->f->context.leases, p, &row) && row.state == LEASE_EXPIRED &&
+           lease_period_is_closed(&row.period) && !lease_period_is_spare(&row.period) &&
+           rules6_is_of(&row, &a->client, ia_of(g)->iaid, a->network, g->f->context.level) &&
+           instant_before(g->f->given_up_at, row.expires_at);
+}
+
+/* Returns whether the IA may adopt the lease @p, which the log lacks. Usually it may not if it has
+ * another, or if the client has just given one up, because the renewal may then be a late copy.
+ * After a recovery it more likely names a lost lease. */
+static bool may_adopt(const struct assignment6 *g, struct prefix6 p)
+{
+    return assign6_is_renewal(g) && (g->f->is_in_doubt || is_kept_for_ia(g, p) ||
+                                     (g->f->given_up_at.ms < 0 && !assign6_has_record(g)));
 }
 
 /* Returns whether a node of the cluster that a recovery has replaced may still give @p to another
@@ -498,7 +511,7 @@ static bool adopts(const struct assignment6 *g, struct prefix6 p, struct choice6
 {
     struct verdict6 v;
 
-    if (!may_adopt(g) || !prefix6_is_valid(p) || renumber6_is_deprecated(g->f, p) ||
+    if (!may_adopt(g, p) || !prefix6_is_valid(p) || renumber6_is_deprecated(g->f, p) ||
         (lease6_kind_of(p) == LEASE6_ADDRESS) != (ia_of(g)->kind == IA_ADDRESSES) ||
         plan6_gives(g->plan, p) || assign6_is_kept(g, p) || check_bind(g, p, &v) != OUTCOME_DONE ||
         v.is_own || !v.in_pool || v.location.network != g->f->requester->network ||

@@ -344,7 +344,21 @@ static struct decision answer(struct assignment6 *g)
     return answer_anew(g);
 }
 
-/* Returns the node whose open spare address the message names, or 0. */
+/* Returns whether the spare address @row may be lent to @ia. If its hold is closed, the lender may
+ * be gone for good, so its peers assume that only at first. */
+static bool may_be_lent(
+    const struct decide6_facts *f, const struct request6_ia *ia, const struct lease6 *row)
+{
+    const struct lender lender = in_hold6_lender(f->lender, ia->iaid);
+
+    if (!lease_period_is_closed(&row->period)) {
+        return lease_period_is_open(&row->period);
+    }
+    return row->node == lender.node ? lender_is_recording(&lender, ip_prefix_of6(row->prefix))
+                                    : f->requester->request->elapsed_ms < ORDER_ALONE_MS;
+}
+
+/* Returns the node that may have lent the client a spare address which the message names, or 0. */
 static uint32_t lender_named(const struct assignment6 *g)
 {
     const struct request6 *q = g->f->requester->request;
@@ -353,7 +367,7 @@ static uint32_t lender_named(const struct assignment6 *g)
     FOREACH(ia, q->ias, q->n_ias) {
         for (unsigned i = 0; i < ia->n_items; i++) {
             if (lease6_table_find(g->f->context.leases, request6_items(q, ia)[i], &row) &&
-                lease_period_is_open_spare(&row.period)) {
+                hold_lender(&row.period) != 0 && may_be_lent(g->f, ia, &row)) {
                 return row.node;
             }
         }
@@ -380,7 +394,7 @@ bool in_hold6_decide(struct assignment6 g, struct decision *ret_decision)
         *ret_decision = (struct decision){ VERDICT_SILENT, REASON_LENT_BY_PEER, false };
         return true;
     }
-    if (!f->is_alone && lender == 0 && !may_give_anew(f)) {
+    if (!f->is_alone && lender == 0 && !f->is_losing_quorum) {
         return false;
     }
     *ret_decision = answer(&g);
