@@ -7,6 +7,7 @@ add_executable(leasehold-sim
   sim/lone.c sim/reserved_alone.c
   sim/breaks_holds.c sim/split.c sim/stale.c
   sim/paths.c
+  sim/laggy.c sim/running.c
   sim/available.c sim/crowd.c
   sim/healthy.c sim/plain.c sim/tap.c
   sim/breaks_away.c sim/breaks_pair.c sim/month.c sim/node_loans.c sim/regulars.c sim/traps.c sim/week.c
@@ -28,7 +29,7 @@ foreach(function clock_latest event_store_put getrandom guard_new headroom_is_su
     apply_bind6 apply_release6 renumber6_lifetimes
     exchange_lend exchange_count run_last_loan_end_in store_find_recall store_plan_pools store_waits_for_away apply_carry
     hold_kept_time hold_note_return hold_spares_max lease_period_is_held exchange_send loans_decode replica_serving proven_apply lasting_has_asked exchange_awaits_partner rollback_status_received lender_owns
-    exchange4_join exchange4_resume
+    exchange4_join exchange4_resume slow_log_is_on apply_overtaken_loan
     exchange6_holder_state rules6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
 endforeach()
@@ -80,6 +81,8 @@ sim_test(days_5 1 --days --ipv6 --nodes 5 --acts roam,commute,visit,revoke,setti
 sim_test(served 8 SANITIZED --served --ipv6)
 sim_test(crowd 8 SANITIZED --crowd --ipv6)
 sim_test(partner 2 --partner)
+sim_test(laggy 4 --laggy --ipv6)
+sim_test(pair_laggy 2 --pair --laggy)
 sim_test(pair 10 SHORT --pair --cuts --ipv6)
 sim_test(pair_served 2 --pair --served --ipv6)
 sim_test(pair_crowd 4 --pair --crowd)
@@ -209,7 +212,7 @@ caught(lent6-twice "${unheld}|${lost6}" --cuts --ipv6 --nodes 2 --acts visit)
 caught(beyond-hold "${unheld}" NAME beyond_marked_hold --cuts --acts settings)
 caught(standing-unused "lacks its address" --served)
 caught(vacant-unused "lacks its address" --served)
-caught(spare-unbound "the log lacks a lease|lacks its address" --served --nodes 2)
+caught(spare-unbound "the log lacks a lease|lacks its address|its running lease" --served --nodes 2)
 caught(vouch-never "a released address stays held" --served)
 set(unused "refuses a client with quorum, although nobody can be using")
 caught(spare-withheld "${unused}" --crowd=power-cut --nodes 2)
@@ -217,6 +220,8 @@ caught(spare-withheld "${unused}" NAME spare_withheld_beside_witness --crowd=dea
 caught(crash-stops-all "${unused}" --crowd=power-cut)
 caught(stop-forgotten "${unused}" --crowd=shutdown --nodes 2)
 caught(loan-stops-all "${unused}" --crowd=visit)
+caught(slow-unnoticed "is left unanswered" --laggy)
+caught(loan-disowned "its running lease" --laggy --ipv6)
 # What a plain server would not do.
 caught(spare-forgets "changes its address|is refused" --healthy --pair)
 caught(host-awaited "client 4 lacks its reserved address" --healthy)

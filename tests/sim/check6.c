@@ -9,6 +9,7 @@
 #include "sim/lan6.h"
 #include "sim/majority_rule.h"
 #include "sim/renumber.h"
+#include "sim/running.h"
 #include "sim/serve.h"
 #include "storage/lease6/rules.h"
 #include "storage/state/lineage.h"
@@ -152,6 +153,13 @@ static bool is_adopted_beside(const struct row *r, const struct row *other)
     return seen.is_in_doubt && is_in_use_or_lent(r) && is_in_use_or_lent(other);
 }
 
+/* Returns true if the IA of @r gets back a lease that the log had ended in favour of another. */
+static bool is_taken_back(const struct row *r, const struct row *old)
+{
+    return old != nullptr && old->ia == r->ia && old->period.state == LEASE_EXPIRED &&
+           lease_period_is_closed(&old->period) && !lease_period_is_spare(&old->period);
+}
+
 static void check_single(const struct row *r, struct instant now)
 {
     FOREACH(o, seen.rows, seen.n_rows) {
@@ -209,6 +217,8 @@ static void check_change(struct row *r, const struct row *old, struct instant no
     }
     if (!goes_on) {
         lan6_counts()->handed_over += old != nullptr && old->ia != r->ia && is_bound(old, now);
+    }
+    if (!goes_on && !is_taken_back(r, old)) {
         check_single(r, now);
     }
 }
@@ -435,6 +445,7 @@ static void check_refusal(
     const struct duid duid = client6_duid(c->number, c->stage);
     const struct row *row = row_of(p);
 
+    running_check_refusal6(c, p, r->node);
     if (row == nullptr || row->ia != ia_of(duid_bytes(&duid), ia->iaid) ||
         !is_bound(row, cluster_time()) || row->since > r->requested_at ||
         ipv6_is_far(p) != c->is_far || seen.changed_at >= r->requested_at || !is_in_pool(p) ||

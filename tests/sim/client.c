@@ -16,6 +16,7 @@
 #include "sim/names.h"
 #include "sim/office.h"
 #include "sim/plain.h"
+#include "sim/running.h"
 #include "sim/serve.h"
 #include "sim/week.h"
 
@@ -310,6 +311,9 @@ static void renew(struct client *c)
 
     if (now >= c->until) {
         counts_of(c)->expired++;
+        if (c->state != BOUND && now - c->began >= RUNNING_PATIENCE_MS) {
+            running_check_expiry(c->world, c->number, false);
+        }
         begin(c);
         return;
     }
@@ -492,6 +496,7 @@ void client_reply(struct client *c, const struct client_reply *r)
         if (c->state == REQUESTING || c->state >= RENEWING ||
             (c->state == SELECTING && message_has(m, OPTION_RAPID_COMMIT))) {
             check_ack(c->world->check, r->node, r->is_covered, m);
+            running_note_ack(c, r);
             c->is_exposed = r->alone_at != 0;
             c->has_missed_probe = false;
             serve_count_lease(r->node, r->alone_at);
@@ -499,6 +504,7 @@ void client_reply(struct client *c, const struct client_reply *r)
         }
         return;
     case MESSAGE_NAK:
+        running_check_nak(c, r->node);
         if (c->state == REQUESTING && lan_is_settled(lan_of(c)) && !kept_is_spare(c->address) &&
             !has_lost_to_twin(c)) {
             world_fail(c->world, "client %u is refused what it was offered", c->number);

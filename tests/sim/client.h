@@ -3,6 +3,7 @@
 
 #include "base/ip4.h"
 #include "proto/dhcp/message.h"
+#include "sim/settings.h"
 #include "sim/world.h"
 
 /*
@@ -42,7 +43,10 @@ struct client {
     bool has_missed_probe; /* of its address since its last ACK, because of a cut */
     unsigned mac_then;     /* `mac` at the time it got the address */
     int64_t until, t1, t2; /* of the lease that it believes in */
-    struct ip4 kept;       /* must get this back after a change of MAC address */
+    unsigned lender;       /* the node that has lent it that lease at first; 0: none has */
+    uint64_t lender_life;
+    enum sim_floors lent_floors; /* in the settings of that node, then */
+    struct ip4 kept;             /* must get this back after a change of MAC address */
     int64_t kept_until;
     uint64_t requested; /* a bit for each address that it has asked for, modulo 64 */
 };

@@ -9,6 +9,7 @@
 #include "sim/kept.h"
 #include "sim/lan.h"
 #include "sim/lan6.h"
+#include "sim/running.h"
 #include "sim/serve.h"
 #include "sim/week.h"
 
@@ -251,6 +252,7 @@ static void renew(struct sim_client6 *c)
 
     if (prune(c) == 0) {
         lan6_counts()->expired++;
+        running_check_expiry(c->world, c->number, true);
         solicit(c);
     } else if (c->type == type) {
         transmit(c);

@@ -112,7 +112,8 @@ static int64_t disk_delay(struct sim_io *io)
     if (io->world->queue.now < state_of(io)->slow_until) {
         return random_between(&io->world->random, 1, SIM_STALL_MAX_MS);
     }
-    return random_between(&io->world->random, 1, io->world->faults.disk_max);
+    return io->world->faults.shared_disk_ms +
+           random_between(&io->world->random, 1, io->world->faults.disk_max);
 }
 
 static int64_t lie(struct sim_io *io)

@@ -163,6 +163,17 @@ bool kept_has_rival(unsigned client, struct ip4 address)
     return false;
 }
 
+bool kept_has_ended_early(unsigned client, bool is_ipv6)
+{
+    FOREACH(h, after->at, after->n) {
+        if (is_ipv4(h->prefix) != is_ipv6 && h->client == client &&
+            h->period.state == LEASE_EXPIRED && lease_period_is_closed(&h->period)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int64_t kept_until(struct ip4 address)
 {
     return ended_at[check_index_of(address)];

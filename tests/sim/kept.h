@@ -41,6 +41,9 @@ int64_t kept_until(struct ip4 address);
  * one that is held longer goes first, and one that is on offer looks like a clone's. */
 bool kept_has_rival(unsigned client, struct ip4 address);
 
+/* Returns whether the log has a closed hold of @client, in one family, that it has not released. */
+bool kept_has_ended_early(unsigned client, bool is_ipv6);
+
 /* Returns @address in the form in which this module takes it. */
 struct prefix6 kept_prefix_of(struct ip4 address);
 

@@ -51,10 +51,11 @@ static int64_t latency(struct node *n)
     const struct world_disk *d = &w->disks[n->number];
     const int64_t hangs_ms = d->hangs_until > w->queue.now ? d->hangs_until - w->queue.now : 0;
 
-    return hangs_ms + random_between(
-                          &w->random,
-                          1,
-                          w->queue.now < d->slow_until ? SIM_STALL_MAX_MS / 2 : w->faults.disk_max);
+    return hangs_ms + 2 * w->faults.shared_disk_ms + /* for the file, and for its directory */
+           random_between(
+               &w->random,
+               1,
+               w->queue.now < d->slow_until ? SIM_STALL_MAX_MS / 2 : w->faults.disk_max);
 }
 
 static void report_written(void *data)

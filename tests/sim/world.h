@@ -24,6 +24,7 @@ struct world_faults {
     unsigned lan_loss_per_mille; /* of each DHCP datagram */
     unsigned latency_max;        /* ms between nodes */
     unsigned disk_max;           /* ms for a write */
+    unsigned shared_disk_ms;     /* ms that each write of each disk takes beside that */
     unsigned mean_ms;            /* between faults */
 };
 

@@ -6,6 +6,7 @@ told goes to the Ledger. All of them run in one thread, so that their history ha
 """
 import heapq
 import json
+import math
 import random
 import select
 import socket
@@ -145,6 +146,8 @@ class Client:
     # -- what it hears
 
     def hear(self, reply):
+        if reply.type == NAK and self.state in ("bound", "rebooting", "renewing"):
+            self.crowd.ledger.nak(self.address, self.name, reply.source)
         if self.state == "selecting" and reply.type == OFFER:
             self.offer, self.state, self.wait = reply, "requesting", FIRST_WAIT_S
             self.sent = time.monotonic()
@@ -164,19 +167,21 @@ class Client:
             self.crowd.ledger.end(self.address, self.name)
         is_new = self.state == "requesting"
         self.address, self.server = ack.yiaddr, ack.server_id
-        self.until = self.sent + ack.lease
+        lease = min(ack.lease, self.crowd.most_s)
+        self.until = self.sent + lease
         self.state = "bound"
         self.crowd.ledger.ack(ack.yiaddr, self.name, self.until, ack.server_id)
         if is_new and self.crowd.random.random() < 0.01:
             self.decline()
         else:
-            self.crowd.wake(self, ack.lease * self.crowd.random.uniform(0.4, 0.5))
+            self.crowd.wake(self, lease * self.crowd.random.uniform(0.4, 0.5))
 
 
 class Crowd:
-    """Use it in a with statement; pause() and resume() between checks."""
+    """Use it in a with statement; pause() and resume() between checks. Its clients use at most @most_s of a lease."""
 
-    def __init__(self, lab, ledger, n_clients, lease_s, seed):
+    def __init__(self, lab, ledger, n_clients, lease_s, seed, most_s=math.inf):
+        self.most_s = most_s
         self.ledger, self.lease_s, self.random = ledger, lease_s, random.Random(seed)
         namespace = lab.add_client("crowd", "02:00:00:00:aa:aa")
         self.socket = lab.lan_socket(namespace)

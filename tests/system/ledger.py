@@ -15,6 +15,7 @@ class Ledger:
         self.believers = {}     # address -> (client, until), by the monotonic clock
         self.given = set()      # every (address, client) that there was an ACK for
         self.twice = []         # sentences
+        self.refused = []       # (when, sentence) for each NAK of a running lease
         self.n_acks = self.n_naks = 0
         self.asked = self.last_server = None
         self.longest_gap = 0.0  # from the first broadcast REQUEST after an ACK to the next ACK
@@ -32,6 +33,13 @@ class Ledger:
         self.given.add((address, client))
         self.n_acks += 1
         self.count_gap(now, client, server)
+
+    def nak(self, address, client, server):
+        """The client has got a NAK for the address, also after an ACK for the same message."""
+        now = time.monotonic()
+        believer, end = self.believers.get(address, (None, 0))
+        if believer == client and end > now:
+            self.refused.append((now, f"{server} refused {client} its running lease of {address} at {time.strftime('%H:%M:%S')}"))
 
     def request(self):
         """A client asks all nodes for an ACK."""

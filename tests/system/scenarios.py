@@ -102,6 +102,11 @@ def loss(t, seconds=15):
     return t.under(faults.all_poor(t.lab, loss=0.2), seconds)
 
 
+@scenario("30 % loss on all peer links", 30.0)
+def heavy_loss(t, seconds=45):
+    return t.under(faults.all_poor(t.lab, loss=0.3), seconds)
+
+
 @scenario("delay of 10 to 60 ms and reordering on all peer links")
 def delay(t, seconds=15):
     return t.under(faults.all_poor(t.lab, delay=(0.01, 0.06)), seconds)

@@ -41,6 +41,14 @@ networks:
           - {{range: 192.168.76.100-192.168.76.254, classes: [fresh]}}
 """
 
+BARE = """\
+networks:
+  - name: lan
+    subnets:
+      - subnet: 192.168.76.0/23
+        pools: [{range: 192.168.76.10-192.168.76.254}, {range: 192.168.77.100-192.168.77.199}]
+"""
+
 
 def network(answering):
     listed = ", ".join(f"{{node: {n}, value: {'none' if n == answering else '3s'}}}" for n in (1, 2, 3))
@@ -48,9 +56,11 @@ def network(answering):
 
 
 class Trial:
-    """Use it in a with statement."""
+    """Use it in a with statement. If it @is_bare, the settings have nothing but a pool, and all nodes answer alike."""
+    is_bare = False
 
-    def __init__(self, leasehold, seed=1):
+    def __init__(self, leasehold, seed=1, is_bare=False):
+        self.is_bare = is_bare
         self.lab = Lab(leasehold)
         try:
             self.small = self.lab.nodes[1]
@@ -58,10 +68,10 @@ class Trial:
             for node in self.lab.nodes.values():
                 faults.make_skewable(self.lab, node)
                 faults.make_failing(self.lab, node)
-            self.lab.start(network(1))
+            self.lab.start(BARE if is_bare else network(1))
             self.ledger = Ledger()
             self.namespace = self.lab.add_client("fresh", "02:00:00:00:aa:ab")
-            self.crowd = Crowd(self.lab, self.ledger, 40, LEASE_S, seed)
+            self.crowd = Crowd(self.lab, self.ledger, 40, LEASE_S, seed, most_s=LEASE_S)
         except BaseException:
             self.lab.close()
             raise
@@ -92,7 +102,8 @@ class Trial:
         path = os.path.join(self.lab.folder, "network.yaml")
         with open(path, "w") as f:
             f.write(network(node.number))
-        node.apply_file(path)
+        if not self.is_bare:
+            node.apply_file(path)
         self.answering = node
 
     def apart(self):
