@@ -32,20 +32,28 @@ static bool has_lost_lender(const struct client *c)
     return c->lender != 0 && (!node_is_alive(n) || node_life(n) != c->lender_life);
 }
 
-/* Returns whether @node has @c in another network than its lender had. */
-static bool is_regrouped(const struct client *c, unsigned node)
+/* Returns whether @node cannot know the loan of @c by its settings: the client is in another
+ * network now, or there are no spare addresses any more. */
+static bool has_other_settings(const struct client *c, unsigned node)
 {
     const struct node *n = c->world->nodes[node];
 
-    return c->lender != 0 && c->is_upstairs && node_is_alive(n) &&
-           sim_settings_floors(n) != c->lent_floors;
+    if (c->lender == 0 || !node_is_alive(n)) {
+        return false;
+    }
+
+    const struct network *lan = network_map_by_name(store_map(node_store(n)), bytes_of_text("lan"));
+
+    return (c->is_upstairs && sim_settings_floors(n) != c->lent_floors) ||
+           (kept_is_spare(c->address) && lan != nullptr &&
+            lan->without_quorum != WITHOUT_QUORUM_SERVE);
 }
 
 /* Client 1 is moved to its reserved address. A recovery or a restore is an operator's work too. */
 static bool is_by_operator(const struct client *c, unsigned node)
 {
-    return c->number == 1 || office_explains(c) || lone_explains(c) || is_regrouped(c, node) ||
-           c->world->has_lost_leases;
+    return c->number == 1 || office_explains(c) || lone_explains(c) ||
+           has_other_settings(c, node) || c->world->has_lost_leases;
 }
 
 /* Returns whether the address of @c has a squatter, or @node has it in quarantine. */
