@@ -155,11 +155,8 @@ static int note_for_undo(const struct row_changes *c, const struct apply_context
     const struct operator_reservation *former = or_null(&c->former[i]),
                                       *next = or_null(&c->rows[i]);
 
-    if (i < c->batch.n) {
-        return undo_note_reservation(a, former, next);
-    }
-    undo_count_reservation(a, former, next);
-    return 0;
+    return i < c->batch.n ? undo_note_reservation(a, former, next)
+                          : undo_note_edit(a, former, next);
 }
 
 int row_changes_take_out(struct row_changes *c, const struct apply_context *a)

@@ -83,7 +83,7 @@ int undo_end(const struct apply_context *a, struct result *result)
     return r;
 }
 
-void undo_count_reservation(
+static void count_reservation(
     const struct apply_context *a,
     const struct operator_reservation *former,
     const struct operator_reservation *next)
@@ -112,7 +112,27 @@ int undo_note_reservation(
         back.value = (struct added_reservation){ former->subnet_id, former->encoded };
     }
     changed_reservation_write(&a->undo->steps, &back);
-    undo_count_reservation(a, former, next);
+    count_reservation(a, former, next);
+    return store_if_full(a);
+}
+
+int undo_note_edit(
+    const struct apply_context *a,
+    const struct operator_reservation *former,
+    const struct operator_reservation *next)
+{
+    count_reservation(a, former, next);
+    if (a->undo == nullptr || former == nullptr || next != nullptr) {
+        return 0;
+    }
+
+    const struct changed_reservation back = {
+        .id = former->id, .value = { former->subnet_id, former->encoded },
+             .is_in_settings = true
+    };
+
+    changed_reservation_write(&a->undo->steps, &back);
+    a->undo->counts[UNDO_TAKEN_OUT]++;
     return store_if_full(a);
 }
 

@@ -25,6 +25,7 @@ enum undo_count {
     UNDO_UNBLOCKED,
     UNDO_LABELLED,
     UNDO_SUBJECTS,
+    UNDO_TAKEN_OUT,
     UNDO_COUNTS
 };
 
@@ -61,8 +62,9 @@ void undo_begin(const struct apply_context *a);
     const struct block *next);
 void undo_note_settings(const struct apply_context *a, uint64_t version);
 
-/* Counts a change of a reservation in the settings, which comes back with their former text. */
-void undo_count_reservation(
+/* A reservation of the settings comes back with their former text. One that is removed also gets a
+ * step with `is_in_settings`, so that it can come back as a row once that text is outdated. */
+[[nodiscard]] int undo_note_edit(
     const struct apply_context *a,
     const struct operator_reservation *former,
     const struct operator_reservation *next);

@@ -215,10 +215,15 @@ def test_removed_reservations_are_put_back_by_the_undo_in_activity(lab, page):
     page.go("activity")
     page.looks_right("put-back")
     assert not page.driver.find_elements("css selector", f"a[href='#machine/{NAS}']")
-    for _ in before:
+
+    def marks():
+        """Whether each removal is undone, the newest first. The rows of the undos wait behind a button."""
+        rows = page.driver.execute_script("return [...document.querySelectorAll('.events li')].map((li) => li.innerText)")
+        return ["Undone" in row for row in rows if "removed the reservation" in row]
+
+    for n in range(1, len(before) + 1):
         page.click("Undo")
-        page.sees("Undone.")
-        page.go("activity")
+        page.until(lambda: marks()[:n] == [True] * n)
     assert stored(lab) == before
 
 

@@ -139,6 +139,7 @@ def import_new_comments(owner):
 
 
 def read_the_history(owner):
+    imported = "user admin applied version 2 of the settings, and changed 12 reservations."
     owner.go(f"machine/{PHONES[0]}")
     owner.sees("Has a lease", "Its reservation of 192.168.30.11 was changed by user admin.")
     owner.misses("was reserved for it")
@@ -150,11 +151,11 @@ def read_the_history(owner):
     owner.field("Why?").send_keys("\n")
     owner.sees("Камера: ворота is blocked.")
     owner.go("activity")
-    owner.sees("user admin blocked Камера: ворота.", "user admin changed 12 reservations.")
+    owner.sees("user admin blocked Камера: ворота.", imported)
     owner.misses(GATE, PHONES[0], "Аппарат 12")
     owner.looks_right("activity-import")
     owner.sees("removed the reservation of 192.168.30.11 for Аппарат 11.")
-    owner.click("user admin changed 12 reservations.")
+    owner.click(imported)
     owner.sees("for Аппарат 12: comment from")
 
 

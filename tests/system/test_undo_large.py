@@ -5,16 +5,18 @@ import pytest
 from browser import Browser
 from chance import chance
 from commands import ctl, do
-from conftest import ask_for_text, serving
+from conftest import ask_for_text, offline_ca_lab, serving
 from https import JSON, add_tokens
 from lab import wait_for
 from openapi import check
+from versions import OLDER
 
-lab = serving("""\
+SETTINGS = """\
 networks:
   - {name: lan, subnets: [{subnet: 192.168.77.0/24}]}
   - {name: far, subnets: [{subnet: 10.9.0.0/16}]}
-""")
+"""
+lab = serving(SETTINGS)
 
 
 def send(node, method, path, body=None, status=200):
@@ -118,3 +120,19 @@ def test_more_blocks_than_one_change_takes_are_removed_only_in_parts(lab):
     assert newest(node)[0]["text"] == "root lifted 1100 blocks."
     do(lab.nodes[1], "undo", str(done["undo"][0]["change"]))
     assert wait_for(lambda: node.sql(blocks) == before)
+
+
+def test_until_the_upgrade_is_finished_the_response_has_the_former_values():
+    with offline_ca_lab(1) as old:
+        node = old.nodes[1]
+        node.program, node.environment["OLDER_LEVEL"] = OLDER, "11"
+        old.start(SETTINGS)
+        reserve(node, 1, 1001, "old")
+        for i in range(2):
+            send(node, "PUT", f"blocks/address/{address(50, i)}")
+        before = rows_of(node), node.sql("select value from blocks order by value")
+        steps = [step for what in ("reservations", "blocks")
+                 for step in send(node, "POST", f"{what}:remove?network=far&in-parts=yes")["undo"]]
+        assert len(steps) == 1003 and rows_of(node) == [] and "change" not in newest(node)[0]
+        send(node, "POST", "undo", {"undo": steps})
+        assert (rows_of(node), node.sql("select value from blocks order by value")) == before

@@ -29,20 +29,20 @@ function undoOf(answers) {
 /**
  * An entry of GET /v1/activity.
  * @typedef {{change?: number, undone?: boolean, undo_role?: string, summary?: boolean,
- *   network: ?string}} Entry
+ *   as_rows?: boolean, network: ?string}} Entry
  */
 
 /**
  * Returns the Undo of a row of Activity, if this person may use it.
  * @param {Entry} entry
  */
-export function undoButton({ change, undone, undo_role: role, summary, network }) {
+export function undoButton({ change, undone, undo_role: role, summary, as_rows, network }) {
   if (undone) return h("small", {}, "Undone");
   // Whether a change of many rows stays within a role's networks, only the node knows.
   const isOwn = role === "operate" && (summary ? mayChangeSome() : mayChangeIn(network));
+  const undo = undoOf([{ undo: [{ change, as_rows }] }]);
   return Boolean(role) && (isOwn || mayChange(role))
-    && Object.assign(button("Undo", () => takeBack(undoOf([{ undo: [{ change }] }])), "plain"),
-      { title: `Change ${change}` });
+    && Object.assign(button("Undo", () => takeBack(undo), "plain"), { title: `Change ${change}` });
 }
 
 /**

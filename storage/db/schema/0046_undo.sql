@@ -13,6 +13,7 @@ CREATE TABLE undo (
     n_unblocked INTEGER NOT NULL,
     n_labelled INTEGER NOT NULL,       -- labels that it has set or removed
     n_subjects INTEGER NOT NULL,       -- all of these, where the blocks or labels of one client count once
+    n_taken_out INTEGER NOT NULL,      -- those of n_removed that were in the settings
     reservations BLOB,                 -- the changes that take it back, as in PutReservations
     blocks BLOB                        -- likewise, as in PutBlocks
 ) STRICT;

@@ -10,6 +10,8 @@
  *
  *     {"change": NUMBER}
  *
+ * With `"as_rows": true`, reservations that it has removed from the settings come back as rows.
+ *
  * Below FEATURE_UNDO the cluster keeps none, so there is a step for each thing that was replaced:
  *
  *     {"reservation": ID, "version": N, "before": {as in network.yaml}}
@@ -21,6 +23,9 @@
  * `before` is absent if the change has added it. The settings go back to the version before the one
  * that is named.
  */
+
+/* For the rows of a change in the table `undo`: whether `as_rows` can take all of it back. */
+#define UNDO_AS_ROWS_SQL "sum(n_taken_out) > 0 AND sum(n_removed) = sum(n_subjects)"
 
 /* Returns the steps for the change with this @number. */
 json_t *undo_of_change(uint64_t number);

@@ -8,6 +8,7 @@
 #include "base/strbuf.h"
 #include "server/manage/admin/common/event_text.h"
 #include "server/manage/admin/common/phrase.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 #include "server/services/json/rows.h"
@@ -38,7 +39,7 @@ char *change_entries_sql(const json_t *events)
     }
     (void)fputs(
         ", sum(n_subjects) AS n_subjects, max(settings_version) AS settings_version,"
-        " total(length(reservations)) + total(length(blocks)) > 0 AS has_rows,"
+        " " UNDO_AS_ROWS_SQL " AS fits_rows,"
         " max(settings_version) < (SELECT max(version) FROM setting_version) AS is_replaced,"
         " EXISTS (SELECT 1 FROM undo AS back WHERE back.undoes = undo.change AND NOT EXISTS"
         "  (SELECT 1 FROM undo AS again WHERE again.undoes = back.change)) AS is_undone"
@@ -82,29 +83,30 @@ static json_t *summary_of(const json_t *change, const char *author)
     return rows_text(text);
 }
 
-/* The event of an import, or of new settings alone, tells of all their reservations. */
+/* The event of an import tells of all the reservations that it has added. */
 static bool needs_summary(const json_t *values, const json_t *change)
 {
     const long long n = member_number(change, "n_subjects");
 
-    if (event_is_kind(values, "settings-changed")) {
-        return n > 1 && member_number(change, "has_rows") != 0;
-    }
     return n > 1 &&
            !(event_is_kind(values, "reservations-imported") && event_number(values, "count") == n);
 }
 
 static void add_change(json_t *entry, const json_t *values, const json_t *change)
 {
-    const char *role = member_number(change, "settings_version") != 0 ? "admin" : "operate";
     const bool is_undone = member_number(change, "is_undone") != 0;
-    const bool is_open = !is_undone && member_number(change, "is_replaced") == 0;
+    const bool is_replaced = member_number(change, "is_replaced") != 0;
+    const bool is_as_rows = is_replaced && member_number(change, "fits_rows") != 0;
+    const bool is_open = !is_undone && (!is_replaced || is_as_rows);
+    const char *role =
+        member_number(change, "settings_version") != 0 && !is_as_rows ? "admin" : "operate";
 
     (void)json_object_update_new(
         entry,
         JSON_OBJ(
             J_INT("change", member_number(change, "change")),
             J_BOOL("undone", is_undone),
+            J_VALUE_IF("as_rows", is_open && is_as_rows ? json_true() : nullptr),
             J_TEXT_IF("undo_role", is_open ? role : nullptr)));
     if (needs_summary(values, change)) {
         (void)json_object_del(entry, "reservation");

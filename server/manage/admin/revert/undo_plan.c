@@ -10,6 +10,7 @@
 #include "proto/block_changes.h"
 #include "proto/option/hex.h"
 #include "server/config/values.h"
+#include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/reservations/block_value.h"
 #include "server/manage/admin/reservations/reservation_json.h"
 #include "server/services/json/member.h"
@@ -20,6 +21,7 @@ struct reading {
     size_t first_row, first_block; /* of those that the present step has added */
     uint64_t applied_index;        /* of the last stored row */
     const char *fault;             /* of a stored row */
+    bool is_as_rows;               /* the present step has `as_rows` */
     struct config_problems problems;
 };
 
@@ -133,7 +135,10 @@ static const char *add_stored(struct reading *r, struct bytes rows, struct bytes
     while (fault == nullptr && changed_reservation_next(&rows, &c)) {
         const uint64_t version = c.expected_version == 0 ? CHANGE_NO_VERSION : c.expected_version;
 
-        fault = add_row(r, (struct undo_row){ .id = c.id, .version = version, .stored = c.value });
+        if (!c.is_in_settings || r->is_as_rows) {
+            fault =
+                add_row(r, (struct undo_row){ .id = c.id, .version = version, .stored = c.value });
+        }
     }
     while (fault == nullptr && changed_block_next(&blocks, &block)) {
         fault = add_block(r, &block);
@@ -150,7 +155,7 @@ static bool take_stored(void *data, unsigned, const struct query_cell *cells)
     p->change = strtoull(cells[CELL_CHANGE].text, nullptr, 10);
     p->has_parts |= r->applied_index != 0 && r->applied_index != index;
     r->applied_index = index;
-    if (r->fault == nullptr && cells[CELL_SETTINGS].text != nullptr) {
+    if (r->fault == nullptr && cells[CELL_SETTINGS].text != nullptr && !r->is_as_rows) {
         r->fault = add_settings(p, strtoll(cells[CELL_SETTINGS].text, nullptr, 10));
     }
     if (r->fault == nullptr) {
@@ -200,15 +205,18 @@ static bool read_change(
 {
     static const struct query_limits limits = { .rows = UINT32_MAX, .ms = ROWS_LEASES_MS };
     const struct query_sink sink = { r, rows_pass_columns, take_stored };
-    char sql[256], error[QUERY_ERROR_MAX] = "";
+    char sql[512], error[QUERY_ERROR_MAX] = "";
 
     (void)snprintf(
         sql,
         sizeof sql,
-        "SELECT change, applied_index, settings_version, reservations, blocks FROM undo WHERE "
-        "change = coalesce((SELECT change FROM event WHERE sequence = %lld), %lld) ORDER BY id",
+        "WITH own AS NOT MATERIALIZED (SELECT * FROM undo WHERE change = "
+        "coalesce((SELECT change FROM event WHERE sequence = %lld), %lld)) "
+        "SELECT change, applied_index, settings_version, reservations, blocks FROM own "
+        "WHERE NOT %d OR (SELECT " UNDO_AS_ROWS_SQL " FROM own) ORDER BY id",
         number,
-        number);
+        number,
+        r->is_as_rows);
     r->plan->change = 0;
 
     const int outcome = query_run(request->database, sql, &limits, &sink, error);
@@ -310,6 +318,7 @@ static bool read_steps(
         const json_t *step = json_array_get(steps, i);
         const long long number = member_number(step, "change");
 
+        r->is_as_rows = json_is_true(json_object_get(step, "as_rows"));
         r->first_row = p->n_rows;
         r->first_block = p->n_blocks;
         if (number <= 0) {
