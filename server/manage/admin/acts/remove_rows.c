@@ -200,7 +200,7 @@ static bool add_block(void *data, unsigned, const struct query_cell *cells)
 
 static json_t *remove_blocks(const struct act *act, struct act_batch *batch)
 {
-    AUTO_FREE struct block_change *changes = calloc(batch->n, sizeof *changes);
+    struct block_change *changes = calloc(batch->n, sizeof *changes);
 
     if (changes == nullptr) {
         return nullptr;
@@ -214,11 +214,16 @@ static json_t *remove_blocks(const struct act *act, struct act_batch *batch)
             .version = row->version
         };
     }
-    if (batch->is_trial) {
-        return block_set_check(act->request, act->answer, changes, batch->n) ? json_object()
-                                                                             : nullptr;
+
+    json_t *done = nullptr;
+
+    if (!batch->is_trial) {
+        done = block_set_run(act->request, act->answer, changes, batch->n);
+    } else if (block_set_check(act->request, act->answer, changes, batch->n)) {
+        done = json_object();
     }
-    return block_set_run(act->request, act->answer, changes, batch->n);
+    free(changes);
+    return done;
 }
 
 static void write_blocks(const struct where *where, struct strbuf *sql)

@@ -7,7 +7,6 @@
 
 #include "base/array.h"
 #include "base/ip.h"
-#include "base/own.h"
 #include "proto/block_changes.h"
 #include "server/manage/admin/common/change.h"
 #include "server/manage/admin/common/undo.h"
@@ -350,16 +349,19 @@ json_t *block_set_run(
         return nullptr;
     }
 
-    AUTO_FREE struct block_change *open = calloc(n + 1, sizeof *open);
-    json_t *result = open == nullptr ? nullptr : json_object();
+    struct block_change *open = calloc(n + 1, sizeof *open);
 
-    if (result == nullptr) {
+    if (open == nullptr) {
         return nullptr;
     }
     memcpy(open, changes, n * sizeof *open);
-    if (!run(request, answer, open, n, result)) {
+
+    json_t *result = json_object();
+
+    if (result != nullptr && !run(request, answer, open, n, result)) {
         json_decref(result);
-        return nullptr;
+        result = nullptr;
     }
+    free(open);
     return result;
 }

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/array.h"
-#include "base/own.h"
 #include "proto/block_changes.h"
 #include "proto/option/hex.h"
 #include "server/config/values.h"
@@ -353,7 +352,7 @@ bool undo_plan_read(
         return false;
     }
 
-    AUTO_FREE struct reading *r = calloc(1, sizeof *r);
+    struct reading *r = calloc(1, sizeof *r);
 
     if (r == nullptr) {
         return false;
@@ -364,6 +363,7 @@ bool undo_plan_read(
     const bool is_read = read_steps(request, answer, r, steps);
 
     json_decref(r->places);
+    free(r);
     return is_read;
 }
 

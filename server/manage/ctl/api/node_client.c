@@ -397,6 +397,13 @@ static bool is_success(const struct node_response *answer)
            (answer->body != nullptr || answer->bytes != nullptr);
 }
 
+static void print_part(const struct node_request *request, json_t *problem)
+{
+    if (request->prints_part && json_object_get(problem, "undo") != nullptr) {
+        (void)ctl_print_json(json_incref(problem));
+    }
+}
+
 int node_call(
     const struct node_request *request, const char *file, struct node_response *ret_answer)
 {
@@ -437,9 +444,7 @@ int node_call(
     if (!answer.is_missing && !answer.is_busy && !answer.is_invalid && !is_success(&answer)) {
         int exit = request->is_quiet ? CTL_REFUSED : refuse(&answer, file);
 
-        if (request->prints_part && json_object_get(answer.body, "undo") != nullptr) {
-            (void)ctl_print_json(json_incref(answer.body));
-        }
+        print_part(request, answer.body);
         node_response_deinit(&answer);
         return exit;
     }
