@@ -11,6 +11,7 @@
 #include "server/manage/admin/reservations/block_value.h"
 #include "server/manage/admin/reservations/reservation_select.h"
 #include "server/manage/admin/reservations/rows_review.h"
+#include "server/services/json/member.h"
 
 /* Removes the reservations or blocks of a selection, or those of a selection of clients. */
 
@@ -129,6 +130,18 @@ static bool edit_settings(const struct act *act, struct http_answer *answer, str
     return done != nullptr;
 }
 
+/* The forecast has each reservation twice. A node that has too little memory for that tells no
+ * effect. */
+static bool has_memory(const struct act *act, struct http_answer *answer)
+{
+    constexpr int MEMORY_PER_RESERVATION = 2048;
+    json_auto_t *row = handler_find_row(
+        act->request, answer, "SELECT count(*) AS n FROM reservations", "no reservations");
+
+    return row != nullptr &&
+           (uint64_t)member_number(row, "n") * MEMORY_PER_RESERVATION <= change_set_memory() / 4;
+}
+
 static json_t *foretell_removal(const struct act *act)
 {
     CLEANUP(arena_deinit) struct arena arena;
@@ -138,7 +151,7 @@ static json_t *foretell_removal(const struct act *act)
     json_t *effect = nullptr;
 
     arena_init(&arena);
-    if (act->n == 0 || !edit_settings(act, &unused, &set) ||
+    if (act->n == 0 || !has_memory(act, &unused) || !edit_settings(act, &unused, &set) ||
         query_gate_enter(act->request->gate) != 0) {
         return nullptr;
     }
