@@ -1,7 +1,7 @@
 """The review calls a change harmful exactly if it hurts clients: random changes by every path, judged on the wire.
 
-After each change, every client renews and starts anew, in both families. LEASEHOLD_ROUNDS sets the number of changes, and
-LEASEHOLD_SEED repeats a run."""
+After each change, every client renews and starts anew, in both families. Usually the seeds are fixed. With
+LEASEHOLD_ROUNDS, it makes so many changes from the seed of the run."""
 import collections
 import copy
 import json
@@ -9,7 +9,7 @@ import os
 
 import pytest
 from browser import Browser
-from chance import chance
+from chance import SEED, chance
 from commands import ctl
 from conftest import ask_for_text, no_crash, usual_lab
 from dhcp6 import INFORMATION_REQUEST, REBIND, REQUEST as REQUEST6, SOLICIT, duid_ll, ia_na, ia_pd, oro, u16s
@@ -21,7 +21,8 @@ from rawclient6 import Cable, Client6
 from relayed import packed
 from reservation_page import choose
 
-ROUNDS = int(os.environ.get("LEASEHOLD_ROUNDS", 25))
+ROUNDS = int(os.environ.get("LEASEHOLD_ROUNDS", 20))
+SEEDS = [SEED] if "LEASEHOLD_ROUNDS" in os.environ else ["1", "2"]
 MACS = [f"02:00:0{n % 3}:00:00:0{n}" for n in range(8)]
 PHONES = MACS[:3]
 EDIT = JSON | {"If-Match": "*"}
@@ -60,11 +61,13 @@ def settings_of(c):
         more |= {"classes": [only_for]} if only_for else {}
         return [{"range": "-".join(map(text.format, ends)), **more}] if ends else []
 
+    # Of two pools for its classes a client may get either, and then no review can tell what it gets.
+    of_phones = options("pool") if c["pool is for"] else {}
     classes = [{"name": "phones", "match": {"vendor-class": "phone"}, "options": options("phones") | options6("phones")},
                {"name": "listed", "match": {"any": [{"hw-address-prefix": mac} for mac in c["listed"]]}}]
     subnet = {"subnet": f"{LAN}.0/24", "conflict-detection": False, "options": options("subnet"),
               "pools": pool(c["pool"], c["pool is for"], LAN + ".{}", options=options("pool"))
-              + pool(c["phones' pool"], "phones", LAN + ".{}"),
+              + pool(c["phones' pool"], "phones", LAN + ".{}", options=of_phones),
               "reservations": [{"hw-address": mac, "address": host(mac)} for mac in c["written"]]}
     ipv6 = {"subnets": [{"subnet": f"{LAN6}::/64", "pools": pool(c["pool6"], c["pool6 is for"], "::{:x}")}],
             "delegation": [{"prefix": f"2001:db8:8000::/{c['prefixes']}", "length": 56}] if c["prefixes"] else [],
@@ -141,7 +144,7 @@ class Site:
         self.state = {"settings": {key: values[0] for key, values in CHOICES.items()}, "rows": {}, "blocks": set()}
         assert self.api("PUT", "/v1/settings?force=yes", settings_of(self.state["settings"]), EDIT)[0] == 200
         assert self.marker.ask(INFORMATION_REQUEST)  # the socket for IPv6 is open
-        self.backups = []
+        self.backups, self.neighbours = [], {}
 
     def api(self, method, path, body=None, headers=JSON):
         status, _, text = ask_for_text(self.node, method, path, json.dumps(body) if isinstance(body, dict) else body, headers)
@@ -167,6 +170,9 @@ class Site:
         for one, (address, has) in zip(hosts, self.exchange(hosts, "request")):
             if one.address and one.address != address:
                 self.let_run_out(one)
+            if isinstance(one, Host4) and address and self.neighbours.get(address) != one.mac:  # it answers no ARP
+                self.node.lab.ip(self.node.namespace, "neighbour", "replace", address, "lladdr", one.mac, "dev", "lan0")
+                self.neighbours[address] = one.mac
             one.address, one.has = address, has
 
     def find_hurt(self, named):
@@ -264,6 +270,7 @@ class Site:
         blocked = {block.partition("/")[2] for block in self.state["blocks"]}
         return ({mac for mac in MACS if before["rows"].get(mac) != self.state["rows"].get(mac)}
                 | {one.mac for one in self.hosts if blocked & {one.mac, one.address}}
+                | {mac for mac in MACS if f"address/{host(mac)}" in before["blocks"] ^ self.state["blocks"]}
                 | set(old["written"]) ^ set(new["written"]) | set(old["listed"]) ^ set(new["listed"])
                 | set(new["listed"] if old["blocked class"] != "listed" == new["blocked class"] else []))
 
@@ -281,11 +288,14 @@ def lab():
         no_crash(made)
 
 
-def test_a_change_is_harmful_exactly_if_it_hurts_a_client_that_it_does_not_name(lab, tmp_path):
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_change_is_harmful_exactly_if_it_hurts_a_client_that_it_does_not_name(lab, tmp_path, seed):
+    chance.seed(seed)
     with Cable(lab, lab.add_client("room", "02:ff:00:00:00:01")) as cable:
         site, seen = Site(lab, cable), collections.Counter()
         site.start_anew(site.hosts)
         assert not [one.name for one in site.hosts if not {"service", "DNS"} <= one.has]
+        assert site.exchange(site.hosts, "renew") == [(one.address, one.has) for one in site.hosts]
         plan = [*PATHS, *chance.choices(list(PATHS), PATHS.values(), k=ROUNDS - len(PATHS))]
         chance.shuffle(plan)
         for n, change in enumerate(plan):
@@ -345,3 +355,7 @@ def test_the_dialogs_and_commands_tell_what_the_review_has_found(lab):
         page.click("Make the change")
         page.sees("02:00:01 is blocked.")
         assert {one.mac for one in site.find_hurt(set())} == set(MACS[1::3])
+
+        lifted = site.api("DELETE", "/v1/blocks/hw-prefix/02:00:01")[1]
+        site.start_anew([one for one in site.hosts if not one.address])
+        assert [harm["kind"] for harm in site.make("POST", "/v1/undo", lifted)] == ["clients-unserved"]

@@ -12,7 +12,7 @@ struct pool_count {
 };
 
 struct pool_room {
-    const struct network *networks;
+    const struct settings *settings;
     size_t *firsts; /* the index of each network's first pool, and at the end their number */
     struct pool_count *pools;
     size_t n, capacity;
@@ -68,7 +68,7 @@ int pool_room_new(struct pool_room **ret_room, const struct network_map *map)
     if (r == nullptr) {
         return ERR_NOMEM;
     }
-    r->networks = s->networks;
+    r->settings = s;
     r->firsts = calloc(s->n_networks + 1, sizeof *r->firsts);
     for (unsigned i = 0; r->firsts != nullptr && i < s->n_networks; i++) {
         FOREACH(subnet, s->networks[i].subnets, s->networks[i].n_subnets) {
@@ -97,12 +97,12 @@ struct pool_room *pool_room_free(struct pool_room *r)
 
 static size_t first_of(const struct pool_room *r, const struct network *network)
 {
-    return r->firsts[network - r->networks];
+    return r->firsts[network - r->settings->networks];
 }
 
 static size_t end_of(const struct pool_room *r, const struct network *network)
 {
-    return r->firsts[network - r->networks + 1];
+    return r->firsts[network - r->settings->networks + 1];
 }
 
 void pool_room_keep(struct pool_room *r, const struct outlook *o)
@@ -123,7 +123,30 @@ static bool admits(const struct pool_count *p, const struct outlook *o)
     return p->kind == o->kind && classes_admit(p->place.pool, &o->classes);
 }
 
-/* As in the allocation, the pools for the client's classes come first. */
+static int count_options(const struct pool_room *r, struct outlook o, const struct pool_count *p)
+{
+    o.place = p->place;
+    return (outlook_gateway(r->settings, &o) == OUTLOOK_GIVEN) +
+           (outlook_dns(r->settings, &o) == OUTLOOK_GIVEN);
+}
+
+/* As in the allocation, the pools for the client's classes come first. Among equal pools of a
+ * subnet it may get any, so the one that gives it least counts. */
+static bool goes_before(
+    const struct pool_room *r,
+    const struct outlook *o,
+    const struct pool_count *p,
+    const struct pool_count *other)
+{
+    const bool is_for_all = class_set_is_empty(p->place.pool);
+
+    if (is_for_all != class_set_is_empty(other->place.pool)) {
+        return !is_for_all;
+    }
+    return p->place.of_subnet == other->place.of_subnet &&
+           count_options(r, *o, p) < count_options(r, *o, other);
+}
+
 uint64_t pool_room_take(struct pool_room *r, struct outlook *o, uint64_t n)
 {
     struct pool_count *best = nullptr;
@@ -132,8 +155,7 @@ uint64_t pool_room_take(struct pool_room *r, struct outlook *o, uint64_t n)
         struct pool_count *p = &r->pools[i];
 
         if (admits(p, o) && p->n_used < p->size &&
-            (best == nullptr ||
-             (class_set_is_empty(best->place.pool) && !class_set_is_empty(p->place.pool)))) {
+            (best == nullptr || goes_before(r, o, p, best))) {
             best = p;
         }
     }

@@ -246,6 +246,8 @@ TEST(a_client_keeps_its_options_wherever_they_come_from)
     check4(USUAL, LAN("", RANGE(10, 19, ROUTER), DNS), "");
     check4(USUAL, LAN("", RANGE(50, 59, ROUTER), DNS), "");
     check4(USUAL, LAN("on-move: keep, ", RANGE(50, 59, ROUTER), DNS), "option-lost");
+    check4(
+        USUAL, LAN("", RANGE(50, 59, ROUTER "}, {range: 10.0.0.60-10.0.0.69"), DNS), "option-lost");
     check4(USUAL, CLASS(PHONES, NO_ROUTER) USUAL, "");
     check4(
         CLASS("vendor-class: x", NO_ROUTER) USUAL, CLASS(PHONES, NO_ROUTER) USUAL, "option-lost");
