@@ -274,7 +274,8 @@ static bool send6(
     struct sockaddr_in6 to = { .sin6_family = AF_INET6, .sin6_scope_id = index };
 
     memcpy(&to.sin6_addr, address.octets, IP6_SIZE);
-    return sendto(n->icmp6, packet.at, packet.n, 0, (const struct sockaddr *)&to, sizeof to) >= 0;
+    return n->icmp6 >= 0 &&
+           sendto(n->icmp6, packet.at, packet.n, 0, (const struct sockaddr *)&to, sizeof to) >= 0;
 }
 
 /* Pings @address. Only a link-local one needs the @index of its interface. */
@@ -306,7 +307,7 @@ static bool send_echo(
  * (RFC 4862 5.4.3). */
 static bool send_solicitation(const struct running_probe *q, struct ip6 target)
 {
-    const int asks_own = !q->probe->skips_own;
+    const int asks_own = q->probe == nullptr || !q->probe->skips_own;
     uint8_t packet[ND_PACKET_MAX];
 
     return setsockopt(

@@ -238,7 +238,7 @@ struct dnsmasq_line *dnsmasq_parse_line(
                 : "a quote is not closed: the line is skipped");
         return nullptr;
     }
-    if (trimmed(&c, 0, c.n).n == 0) {
+    if (c.n == 0) {
         return nullptr;
     }
     l = arena_array(&p->arena, 1, sizeof *l);
