@@ -19,6 +19,12 @@ static inline const struct lease_period *hold_row_period(const struct hold_row *
     return row->is_ipv6 ? &row->v6.period : &row->v4.period;
 }
 
+/* Returns @address in the form of hold_row_at(). */
+static inline struct ip_prefix hold_at_host(struct ip address)
+{
+    return ip_prefix_of(address, 8U * address.n);
+}
+
 /* Returns the address or prefix of @row. */
 struct ip_prefix hold_row_at(const struct hold_row *row);
 

@@ -30,7 +30,7 @@ static uint64_t lists_of(struct search *q, const struct network *n, const struct
 /* Returns whether @address is held for a client that does not match its reservation @r. */
 static bool is_with_other(const struct search *q, struct ip address, const struct reservation *r)
 {
-    const struct ip_prefix at = ip_prefix_of(address, 8U * address.n);
+    const struct ip_prefix at = hold_at_host(address);
     struct hold_row row;
 
     if (!hold_row_find(q->s, at, &row)) {

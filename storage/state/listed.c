@@ -14,11 +14,6 @@ static const struct address_lists *lists_of(const struct store *s)
     return &network_map_settings(s->map)->address_lists;
 }
 
-static struct ip_prefix host_of(struct ip address)
-{
-    return ip_prefix_of(address, 8U * address.n);
-}
-
 /* Returns when an address that leaves its lists now is free for all clients. */
 static struct instant end_of_delay(const struct apply_context *a)
 {
@@ -106,7 +101,7 @@ int listed_expire(const struct apply_context *a)
         const struct listed_address *row = listed_table_at(t, i);
 
         if (instant_before(a->now, row->until) ||
-            (hold_row_find(a->s, host_of(row->address), &lease) &&
+            (hold_row_find(a->s, hold_at_host(row->address), &lease) &&
              lease_period_is_marked(hold_row_period(&lease)) &&
              !lease_period_is_open_spare(hold_row_period(&lease)))) {
             continue;
@@ -171,14 +166,14 @@ int listed_watch_all(struct store *s)
 /* Stores @row, unless its address is still reserved for a client on the same lists. */
 static int follow_reserved(const struct apply_context *a, struct listed_address row)
 {
-    const struct hold_place place = hold_place_of(a->s, host_of(row.address));
+    const struct hold_place place = hold_place_of(a->s, hold_at_host(row.address));
     struct hold_row lease;
 
     if (address_lists_signature(lists_of(a->s), place.network, place.reservation) == row.lists) {
         return 0;
     }
     row.until = end_of_delay(a);
-    if (hold_row_find(a->s, host_of(row.address), &lease) &&
+    if (hold_row_find(a->s, hold_at_host(row.address), &lease) &&
         hold_row_period(&lease)->state == LEASE_BOUND) {
         row.client = client_of(&lease);
         row.until = lists_by_lease(a->s, &lease) != 0 ? INSTANT_NEVER : row.until;

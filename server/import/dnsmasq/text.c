@@ -223,7 +223,7 @@ static bool is_key(const char *key)
 struct dnsmasq_line *dnsmasq_parse_line(
     struct plan *p, struct bytes text, unsigned line, const char *charset)
 {
-    struct clean c;
+    struct clean c = {};
     struct dnsmasq_line *l = nullptr;
     size_t equals = 0;
 
