@@ -117,7 +117,8 @@ LATER = {  # how the provider differs at the sign-in, and afterwards; the roles 
     "groups only in the ID token": ({"info": {"groups": None}}, {"info": {"groups": None}}, ["admin", "admin"]),
     "fewer groups in the ID token": ({"info": {"groups": None}}, {"claims": {"groups": "staff"}}, ["read", "read"]),
     "other names in the user info": ({"info": {"groups": "/admins"}}, {"info": {"groups": "/admins"}}, ["admin", "admin"]),
-    "user info that is always refused": ({"/info": (401, "")}, {"/info": (401, "")}, ["admin", "admin"]),
+    **{f"user info that is always {status}": ({"/info": (status, "")}, {"/info": (status, "")}, ["admin", "admin"])
+       for status in (200, 401, 404)},
     **{f"{path} stays down": ({"info": ADMIN}, {path: (503, "")}, ["admin", None]) for path in (METADATA, "/token", "/info")},
 }
 

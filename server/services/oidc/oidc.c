@@ -360,7 +360,7 @@ static bool read_person(
          oidc_fail(error, OIDC_PROVIDER, "the user info is of another subject than the ID token"));
 
     if (!is_same) { /* AD FS refuses it to an access token for another resource */
-        identity->follows_user_info = info == nullptr && !provider_refused_access(p);
+        identity->follows_user_info = info == nullptr && provider_was_unavailable(p);
         return person_has_groups(p->config, claims) &&
                person_from_claims(p->config, p->host, claims, &identity->person, error);
     }

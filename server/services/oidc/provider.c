@@ -223,10 +223,10 @@ static bool is_given(const struct provider *p, const char *scope)
     return false;
 }
 
-/* Returns whether the configured scopes replace the usual ones. Two of them bring no claims. */
+/* Returns whether the configured scopes replace the usual ones, unlike `offline_access` alone. */
 static bool has_own_scopes(const struct provider *p)
 {
-    return p->config->scopes.n > (unsigned)(is_given(p, "openid") + is_given(p, OFFLINE_ACCESS));
+    return p->config->scopes.n > (is_given(p, OFFLINE_ACCESS) ? 1u + is_given(p, "openid") : 0u);
 }
 
 static bool asks_offline_access(const struct provider *p)
@@ -455,4 +455,9 @@ json_t *provider_user_info(struct provider *p, const char *access_token, struct 
 bool provider_refused_access(const struct provider *p)
 {
     return p->status == 400 || p->status == 401 || p->status == 403;
+}
+
+bool provider_was_unavailable(const struct provider *p)
+{
+    return p->status == 0 || p->status == 429 || p->status >= 500;
 }

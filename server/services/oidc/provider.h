@@ -62,6 +62,9 @@ json_t *provider_user_info(struct provider *p, const char *access_token, struct 
 /* Returns true if the last response has refused the access token (RFC 6750, 3.1). */
 bool provider_refused_access(const struct provider *p);
 
+/* Returns true if the last request has failed in a way that may pass. */
+bool provider_was_unavailable(const struct provider *p);
+
 /* After a failed provider_refresh(): returns true if this client may use no refresh tokens. */
 bool provider_refused_refreshing(const struct provider *p);
 
