@@ -99,7 +99,12 @@ void export_note_routes(struct plan *p, const struct settings *settings, bool ha
     bool is_any = false;
 
     FOREACH(c, settings->classes, settings->n_classes) {
-        is_any = is_any || is_incomplete(c->options, has_completed);
+        const bool loses_to_subnet =
+            c->precedence >= CLASS_BEHIND_SUBNET &&
+            settings_option_in(c->options, OPTION_CLASSLESS_ROUTES) != nullptr;
+
+        is_any = is_any || is_incomplete(c->options, has_completed) ||
+                 (has_completed && loses_to_subnet);
     }
     FOREACH(r, settings->reservations, settings->n_reservations) {
         is_any = is_any || is_incomplete(r->options, has_completed);
@@ -109,7 +114,8 @@ void export_note_routes(struct plan *p, const struct settings *settings, bool ha
             p,
             PLAN_LEFT_OUT,
             0,
-            "the default route of the classes and global reservations that have their own "
-            "classless-static-routes or routers: write 0.0.0.0/0 into their routes");
+            "the routes of the classes and global reservations that have their own "
+            "classless-static-routes or routers: first write 0.0.0.0/0 into all routes of the "
+            "settings");
     }
 }
