@@ -160,6 +160,21 @@ def test_so_do_hosts_of_which_one_is_in_the_settings(lab, node, tmp_path):
     assert node.sql("select comment from settings where in_force") == [("undone",)]
 
 
+def test_the_undo_of_a_revert_brings_back_a_subnet_with_many_reservations_and_a_block(lab, node, tmp_path):
+    source = send(node, "GET", "/v1/settings")["source"]
+    send(node, "PUT", "/v1/settings", source.replace("[{subnet: 10.9.", "[{subnet: 10.7.0.0/16}, {subnet: 10.9."))
+    rows = "".join(f"10.7.{1 + n // 250}.{1 + n % 250},{mac(1000 + n)}\n" for n in range(300))
+    assert ask_for_text(node, "POST", "/v1/reservations:import", f"ip,mac\n{rows}", {"Content-Type": "text/csv"})[0] == 200
+    send(node, "PUT", f"/v1/blocks/hw-address/{mac(1)}")
+    assert equal_rows(lab)
+    before = entered(node)
+    send(node, "POST", f"{REVERT}?force=yes", (tmp_path / "empty").read_bytes())
+    assert wait_for(lambda: not node.sql("select 1 from reservations union select 1 from blocks"))
+    [[change]] = node.sql("select max(change) from undo")
+    send(node, "POST", "/v1/undo", {"undo": [{"change": change}]})
+    assert wait_for(lambda: entered(node) == before)
+
+
 def test_a_revert_that_is_cut_off_can_be_repeated(lab, node, tmp_path):
     rows = "".join(f"10.9.{1 + n // 250}.{1 + n % 250},{mac(1000 + n)}\n" for n in range(5000))
     assert ask_for_text(node, "POST", "/v1/reservations:import", f"ip,mac\n{rows}", {"Content-Type": "text/csv"})[0] == 200

@@ -118,7 +118,7 @@ static json_t *run_rows(const struct undo *u, const struct part *part, unsigned 
     struct change_set set = { .n = n,
                               .is_dry_run = part->is_trial,
                               .is_prompt = !part->is_last,
-                              .skips_done = u->is_in_parts,
+                              .skips_done = u->is_in_parts || u->plan.n_blocks > 0,
                               .refuses_harm = !u->is_forced,
                               .arena = &arena };
     json_t *result = nullptr;
@@ -144,8 +144,9 @@ static json_t *run_part(const void *data, struct part *part)
     const struct block_change *blocks =
         n_blocks == 0 ? nullptr : p->blocks + (part->first + n_rows - p->n_rows);
     const bool has_rows = n_rows > 0 || (part->first == 0 && p->versions.last != 0);
+    const uint64_t undoes = part->is_last ? p->change : 0; /* only the last command says so */
 
-    u->request->change->undoes = part->is_last ? p->change : 0;
+    u->request->change->undoes = n_blocks == 0 ? undoes : 0;
     if ((has_rows || part->is_trial) && !block_set_check(u->request, u->answer, blocks, n_blocks)) {
         return nullptr;
     }
@@ -155,6 +156,8 @@ static json_t *run_part(const void *data, struct part *part)
     if (first == nullptr || n_blocks == 0 || part->is_trial) {
         return first;
     }
+
+    u->request->change->undoes = undoes;
 
     json_t *second = block_set_run(u->request, u->answer, blocks, n_blocks);
 

@@ -152,8 +152,10 @@ static bool take_stored(void *data, unsigned, const struct query_cell *cells)
     const uint64_t index = strtoull(cells[CELL_INDEX].text, nullptr, 10);
 
     p->change = strtoull(cells[CELL_CHANGE].text, nullptr, 10);
-    p->has_parts |= r->applied_index != 0 && r->applied_index != index;
-    r->applied_index = index;
+    if (cells[CELL_BLOCKS].text == nullptr) {
+        p->has_parts |= r->applied_index != 0 && r->applied_index != index;
+        r->applied_index = index;
+    }
     if (r->fault == nullptr && cells[CELL_SETTINGS].text != nullptr && !r->is_as_rows) {
         r->fault = add_settings(p, strtoll(cells[CELL_SETTINGS].text, nullptr, 10));
     }

@@ -22,7 +22,7 @@ struct undo_plan {
     size_t n_blocks, blocks_capacity;
     struct version_range versions; /* of the settings to take back; or 0 */
     bool has_gap;                  /* another change of the settings lies between those */
-    bool has_parts;                /* it takes back several log entries that the cluster has kept */
+    bool has_parts;                /* its reservations and settings took several log entries */
     uint64_t change;               /* the number of the last change that it names, or 0 */
     struct arena arena;            /* is_exhausted also if an array could not grow */
 };

@@ -99,18 +99,22 @@ json_t *undo_settings(
 {
     struct http_request with_text = *request;
     json_t *result = nullptr;
-    char sql[160];
+    char sql[256];
 
     (void)snprintf(
         sql,
         sizeof sql,
-        "SELECT source, (SELECT version FROM settings WHERE in_force) AS current FROM settings "
-        "WHERE version = %" PRIu64,
+        "SELECT source, (SELECT version FROM settings WHERE in_force) AS current, source = "
+        "(SELECT source FROM settings WHERE in_force) AS is_back FROM settings WHERE version = "
+        "%" PRIu64,
         versions.first - 1);
 
-    json_t *former =
+    json_auto_t *former =
         handler_find_row(request, answer, sql, "the former settings are no longer kept");
 
+    if (set->skips_done && member_number(former, "is_back") == 1) { /* an earlier try has stopped */
+        return undo_run_set(request, answer, set);
+    }
     with_text.body = set->settings = bytes_of_text(member_text(former, "source"));
     set->settings_version = versions.last;
     set->comment = bulk_sentence(set->arena, "back to version %" PRIu64, versions.first - 1);
@@ -127,6 +131,5 @@ json_t *undo_settings(
     if (json_object_del(result, "settings_file") == 0) { /* the file may have the former text */
         (void)json_object_del(result, "note");
     }
-    json_decref(former);
     return result;
 }
