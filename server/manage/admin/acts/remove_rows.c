@@ -30,7 +30,8 @@ enum {
 };
 
 struct removal {
-    struct act act;
+    struct act act; /* first, so that a batch finds the rest */
+    struct whole_change *whole;
     json_t *of_clients; /* if not nullptr, only rows whose key it has count */
     unsigned n_kept;    /* blocks of the settings */
 };
@@ -84,6 +85,7 @@ static json_t *remove_reservations(const struct act *act, struct act_batch *batc
         return nullptr;
     }
     set.refuses_harm = !is_forced;
+    set.whole = batch->n < act->n ? ((const struct removal *)act)->whole : nullptr;
     arena_init(&arena);
     set.changes = arena_array(&arena, batch->n, sizeof *set.changes);
     for (unsigned i = 0; set.changes != nullptr && i < batch->n; i++) {
@@ -331,9 +333,11 @@ static void remove_rows(
 
                 .whole_max = kind == &blocks ? BLOCK_SET_MAX : change_set_rows_max() }
     };
+    struct whole_change whole = { .edit_rows = remove_from_map, .edits = &r.act };
     struct where where = {};
 
     arena_init(&r.act.arena);
+    r.whole = &whole;
     r.act.foretell = kind == &reservations ? foretell_removal : nullptr;
 
     const bool is_read =

@@ -96,9 +96,11 @@ bool change_review_allows(
     struct drafts *drafts,
     struct bytes document)
 {
+    struct whole_change own = { .edit_rows = edit_rows, .edits = drafts };
+    struct whole_change *whole = set->whole != nullptr ? set->whole : &own;
     const struct forecast_change change = { .document = document,
-                                            .edit_rows = edit_rows,
-                                            .edits = drafts };
+                                            .edit_rows = whole->edit_rows,
+                                            .edits = whole->edits };
     json_auto_t *harms = set->harms == nullptr ? json_array() : json_copy(set->harms);
     bool asks_clients = false;
 
@@ -115,6 +117,8 @@ bool change_review_allows(
             return false;
         }
     }
+    asks_clients = asks_clients && !whole->is_forecast;
+    whole->is_forecast |= asks_clients;
     return (!asks_clients || rows_review_ask(request, answer, change, harms, nullptr)) &&
            rows_review_allows(request, answer, harms);
 }

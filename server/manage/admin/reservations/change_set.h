@@ -35,6 +35,13 @@ struct reservation_change {
     uint64_t index;       /* of the log entry that has applied it, or 0 */
 };
 
+/* A change in several sets. Its effect on the clients is forecast once, for all of them. */
+struct whole_change {
+    int (*edit_rows)(const void *edits, struct network_map *map); /* as in struct forecast_change */
+    const void *edits;
+    bool is_forecast;
+};
+
 struct change_set {
     struct reservation_change *changes;
     unsigned n;
@@ -53,7 +60,8 @@ struct change_set {
     bool is_single;   /* the request is about one reservation */
     bool is_import;   /* all additions are one event, which names `import_file` */
     struct bytes import_file;
-    json_t *harms; /* that the caller has found, or nullptr */
+    json_t *harms;              /* that the caller has found, or nullptr */
+    struct whole_change *whole; /* of which this is a part; or nullptr */
     struct arena *arena;
 
     /* results */
