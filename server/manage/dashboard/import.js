@@ -47,6 +47,7 @@ import { count, listed, plural, prose, sentence } from "./words.js";
 
 const MAPS_MAX = 4;
 const LINES_MAX = 500; // of each kind
+const TRIAL = "&partial=yes&dry-run=yes"; // as the import will run, so that it has the same harms
 const PATIENCE_MS = 120000; // for the largest file on a router
 const SHOWN_KEYS = ["address", "address6", "prefixes", "hw-address", "client-id", "duid",
   "circuit-id", "remote-id", "interface-id", "hostname", "comment"];
@@ -79,7 +80,7 @@ async function tryOut(upload, file, harms) {
   const force = harms ? "&force=yes" : "";
   const query = (file ? "update=yes&edit-settings=yes" : "update=yes") + force;
   try {
-    return { outcome: await send(upload, `${query}&dry-run=yes`), query, file, harms };
+    return { outcome: await send(upload, query + TRIAL), query, file, harms };
   } catch (error) {
     if (error.problem?.settings_file && !file) {
       return tryOut(upload, error.problem.settings_file, harms);
@@ -102,7 +103,7 @@ async function tryOut(upload, file, harms) {
 async function tryAdding(upload, harms) {
   const query = harms ? "update=no&force=yes" : "update=no";
   try {
-    return { outcome: await send(upload, `${query}&dry-run=yes`), query, harms };
+    return { outcome: await send(upload, query + TRIAL), query, harms };
   } catch (error) {
     if (!error.problem?.harms || harms) {
       throw error;
