@@ -366,14 +366,15 @@ static int apply_with_undo(const struct apply_context *a, struct result *result)
     return r == 0 ? undo_end(&recorded, result) : r;
 }
 
-/* Returns whether @c stores a lease or an operator's change, unlike the cluster's own upkeep. */
+/* Returns whether @c stores a lease or an operator's change, unlike the cluster's own upkeep and
+ * the reports of a router's script. */
 static bool is_use(const struct command *c)
 {
     const enum command_kind kind = c->kind;
 
     return kind == COMMAND_BIND || kind == COMMAND_BIND6 || kind == COMMAND_REGISTER6 ||
            kind == COMMAND_PUT_SETTINGS || kind == COMMAND_RAISE_LEVEL ||
-           (c->author.n > 0 && kind != COMMAND_PUT_EVENT);
+           (c->author.n > 0 && kind != COMMAND_PUT_EVENT && kind != COMMAND_PUT_PREFIX);
 }
 
 /* Applies a command, unless the feature level or its API token forbids it. If @is_first is false,

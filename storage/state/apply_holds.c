@@ -404,6 +404,7 @@ int apply_overtaken_loan(
 
     if (a->level < LEVEL_OF_KEPT_LOANS || !hold_row_find(a->s, at, &old) ||
         !lease_period_is_marked(hold_row_period(&old)) ||
+        !lease_period_is_held(hold_row_period(&old), a->now) ||
         !hold_spare_admits(hold_row_period(&old), BIND_GIVEN, a->c->origin, received_at)) {
         return apply_refused_loan(a, at);
     }
