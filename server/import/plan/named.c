@@ -195,7 +195,7 @@ static const char *by_name(struct plan *p, struct prefix6 prefix)
     if (named == nullptr) {
         return nullptr;
     }
-    p->named->sources[named - p->named->prefixes].is_used = true;
+    p->named->sources[named - p->named->settings.prefixes].is_used = true;
     return plan_text(p, "%s", named_prefix_format(&p->named->settings, prefix, text));
 }
 
