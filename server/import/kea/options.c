@@ -538,4 +538,5 @@ void kea_take_options(struct kea_import *in, struct tree *o, struct plan_option 
             force(*list, container_code(in, option));
         }
     }
+    kea_note_modems(in, *list);
 }

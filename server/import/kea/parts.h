@@ -42,6 +42,7 @@ struct kea_import {
     const char *suffix;       /* ddns-qualifying-suffix of the current scope; or nullptr */
     struct tree *updates;     /* "dhcp-ddns", if DDNS is imported; or nullptr */
     unsigned line_by_mac6;    /* of the first IPv6 reservation by MAC address; or 0 */
+    unsigned line_of_modems;  /* of an option for cable modems in the current scope; or 0 */
     bool is_known_used;
     bool is_spawning; /* a template class is being resolved */
     /* Receives the current network's server identifier, or its DHCPv6 preference; or nullptr. */
@@ -150,6 +151,10 @@ bool kea_names_vendor(
 
 /* Encodes the vendor options of the current scope as option 125. */
 void kea_resolve_vendors(struct kea_import *in, struct plan_option **list, const char *subject);
+
+/* Reports options for cable modems in @list, that of the current scope, unless they are forced. A
+ * modem may ask for them only inside the vendor option, where the nodes do not look. */
+void kea_note_modems(struct kea_import *in, struct plan_option *list);
 
 /* Returns the ddns-qualifying-suffix of @o, or else @outer; nullptr for none. */
 const char *kea_suffix(struct kea_import *in, struct tree *o, const char *outer);

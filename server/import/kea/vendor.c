@@ -1,12 +1,11 @@
 #include <string.h>
 
+#include "proto/dhcp6/option.h"
 #include "server/config/values.h"
 #include "server/import/kea/parts.h"
 
 /* Imports Kea's vendor option spaces (vendor-N) as DHCPv4 option 125 or DHCPv6 option 17. */
 
-/* A cable modem asks for its sub-options inside the vendor option, and not for the option itself.
- * The nodes do not read that list, so they send the option to all. */
 constexpr uint32_t CABLE_LABS = 4491;
 
 const char kea_ntp_space[] = "v6-ntp-server-suboptions";
@@ -77,7 +76,6 @@ static struct kea_vendor *vendor(struct kea_import *in, uint32_t enterprise, uns
         if (*at != nullptr) {
             (*at)->enterprise = enterprise;
             (*at)->line = line;
-            (*at)->is_forced = enterprise == CABLE_LABS;
         }
     }
     return *at;
@@ -97,11 +95,9 @@ bool kea_give_vendor(
         !values_parse_number(space + 7, UINT32_MAX, &enterprise)) {
         return false;
     }
+    in->line_of_modems = enterprise == CABLE_LABS ? given->line : in->line_of_modems;
     if (plan_is_ipv6(in->plan)) {
-        struct plan_given sent = *given;
-
-        sent.is_forced = given->is_forced || enterprise == CABLE_LABS;
-        plan_give_vendor6(in->plan, list, (uint32_t)enterprise, &sent, value);
+        plan_give_vendor6(in->plan, list, (uint32_t)enterprise, given, value);
         return true;
     }
     v = vendor(in, (uint32_t)enterprise, given->line);
@@ -153,4 +149,21 @@ void kea_resolve_vendors(struct kea_import *in, struct plan_option **list, const
         plan_give_octets(in->plan, list, &given, writer_done(&out));
     }
     in->vendors = nullptr;
+}
+
+void kea_note_modems(struct kea_import *in, struct plan_option *list)
+{
+    const struct plan_option *o = plan_option_of(
+        &(struct plan_scope){ .options = list },
+        plan_is_ipv6(in->plan) ? (uint16_t)OPTION6_VENDOR_OPTIONS : (uint16_t)OPTION_VIVSO);
+
+    if (in->line_of_modems != 0 && o != nullptr && !o->is_forced && !in->options->is_for_hosts) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            in->line_of_modems,
+            "the options of vendor-4491: a cable modem that asks for them only inside the vendor "
+            "option does not get them; add force: yes to that");
+    }
+    in->line_of_modems = 0;
 }
