@@ -605,6 +605,10 @@ struct instant exchange_departure6(const struct exchanges *x, const struct lease
 
 /* ---- report.c */
 
+/* Counts a Bind that has timed out, for exchanges_are_timing_out(). Call it if the message waits
+ * again, because the client's next one may then replace it before it is reported. */
+void exchange_count_timeout(struct exchanges *x, struct instant now);
+
 /* The fields of an exchange's log line that each family formats in its own way. */
 struct exchange_log_fields {
     const char *kind, *client, *address;

@@ -48,16 +48,24 @@ constexpr int TIMEOUTS_MIN = 3;
 /* How long a timeout counts. A client retransmits at least every 64 s (RFC 2131 4.1). */
 constexpr int TIMEOUT_KEPT_MS = 120000;
 
-/* Counts the timeouts since the last lease. Those of one moment, as in a failover, count once. */
+/* Those of one moment, as in a failover, count once. */
+void exchange_count_timeout(struct exchanges *x, struct instant now)
+{
+    const int64_t gap_ms = now.ms - x->timeout_at.ms;
+
+    if (gap_ms >= EXCHANGE_TIMEOUT_MS) {
+        x->n_timeouts = gap_ms < TIMEOUT_KEPT_MS ? x->n_timeouts + 1 : 1;
+        x->timeout_at = now;
+    }
+}
+
+/* Counts the timeouts since the last lease. */
 static void count_timeouts(struct exchanges *x, const struct exchange_head *h)
 {
-    const int64_t gap_ms = h->now.ms - x->timeout_at.ms;
-
     if (h->decision.verdict == VERDICT_PROPOSE_BIND) {
         x->n_timeouts = 0;
-    } else if (h->decision.reason == REASON_NO_RESULT && gap_ms >= EXCHANGE_TIMEOUT_MS) {
-        x->n_timeouts = gap_ms < TIMEOUT_KEPT_MS ? x->n_timeouts + 1 : 1;
-        x->timeout_at = h->now;
+    } else if (h->decision.reason == REASON_NO_RESULT) {
+        exchange_count_timeout(x, h->now);
     }
 }
 

@@ -408,6 +408,9 @@ static void deliver(struct exchanges *x, struct waiting *w, const struct result 
     e->grant = w->grant;
     if (is_left_alone(x, w, result)) {
         exchange4_resume(x, w);
+        if (e->waits) {
+            exchange_count_timeout(x, e->head.now);
+        }
         return;
     }
     if (is_late(w, e->head.now)) {

@@ -251,6 +251,9 @@ void exchange6_give_up(struct exchanges *x, struct exchange6 *e, enum reason rea
         decide_and_act(x, e, x->proposer.cluster_time(x->proposer.data));
     } else if (reason == REASON_NO_RESULT && exchange_retries_as_loan(h)) {
         decide_and_act(x, e, x->proposer.cluster_time(x->proposer.data));
+        if (e->waits) {
+            exchange_count_timeout(x, h->now);
+        }
     }
 }
 
