@@ -110,6 +110,7 @@ def test_a_client_gets_its_own_gateway_or_none(lab, page):
     page.misses("No gateway")
     assert told(lab, PRINTER) == usual
     page.go("activity")
+    page.until(lambda: page.driver.find_element("partial link text", "applied version 3 of the settings").click() is None)
     page.sees('options from nothing to "no routers, domain-name-servers 1.1.1.1 8.8.8.8"')
 
     address = obtain4(lab, DESK, "desk")

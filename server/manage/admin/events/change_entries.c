@@ -108,6 +108,10 @@ static void add_change(json_t *entry, const json_t *values, const json_t *change
             J_BOOL("undone", is_undone),
             J_VALUE_IF("as_rows", is_open && is_as_rows ? json_true() : nullptr),
             J_TEXT_IF("undo_role", is_open ? role : nullptr)));
+    /* The events that follow this one say how the reservation in the settings has changed. */
+    if (event_is_kind(values, "settings-changed") && member_number(change, "n_subjects") > 0) {
+        (void)json_object_set_new(entry, "summary", json_true());
+    }
     if (needs_summary(values, change)) {
         (void)json_object_del(entry, "reservation");
         (void)json_object_update_new(
