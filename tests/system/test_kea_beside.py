@@ -223,7 +223,8 @@ def test_kea_has_every_command_that_needs_no_other_hook(both):
     for family in (4, 6):
         theirs, ours = (one["arguments"] for one in both(family, "list-commands"))
         of_other_hooks = {name for name in ours if name.startswith(("reservation-", "subnet"))}
-        assert set(ours) - set(theirs) - of_other_hooks == ({"lease6-get-by-hw-address"} if family == 6 else set())
+        of_later_versions = {f"lease{family}-get-by-state"} | ({"lease6-get-by-hw-address"} if family == 6 else set())
+        assert set(ours) - set(theirs) - of_other_hooks == of_later_versions
         sent = {command for command, _ in (COMMANDS4 if family == 4 else COMMANDS6)}
         assert set(ours) & set(theirs) - sent == {"config-get", "list-commands"}
 

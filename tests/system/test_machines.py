@@ -343,6 +343,8 @@ def test_a_phone_is_blocked_and_unblocked(lab, browser, given, operating):
     browser.press("Add a block")
     browser.tab_to("What")
     browser.keys(Keys.DOWN, Keys.TAB, "00:22:72", Keys.TAB, "lost", Keys.ENTER)
+    browser.sees("This change is harmful", "would get no answer when they renew")
+    browser.press("Make the change")
     browser.sees("00:22:72 is blocked.", "MACs that begin with 00:22:72", "1 to 2 of 2", "“lost”")
     browser.looks_right("blocked")
     browser.press("Unblock", beside="box")

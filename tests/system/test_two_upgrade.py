@@ -147,7 +147,7 @@ def swap_reservations(node, tmp_path):
     rows = node.sql(fixed)
     swapped = [(mac, address) for (mac, _), (_, address) in zip(rows, reversed(rows))]
     (tmp_path / "swap.csv").write_text("hw-address,address\n" + "".join(f"{mac},{address}\n" for mac, address in swapped))
-    node.ctl("reservation", "import", str(tmp_path / "swap.csv"), "--update")
+    node.ctl("reservation", "import", str(tmp_path / "swap.csv"), "--update", "--accept", "file-outdated")
     assert wait_for(lambda: node.sql(fixed) == swapped)
 
 
