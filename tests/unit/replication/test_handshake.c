@@ -94,7 +94,8 @@ TEST(a_version_before_0_9_is_refused_at_any_level_but_is_fenced_first)
     assert_accepted();
     hello.level = 9;
     assert_refused("node 2 runs a version before 0.9.0: install the version that node 1 runs");
-    self.fence = (struct fence){ .cluster_id = 78, .n_replaced = 1, .replaced = { { 77, 1, 0 } } };
+    self.fence =
+        (struct fence){ .cluster_id = 78, .n_replaced = 1, .replaced = { { 77, 1, 0, 0 } } };
     self.cluster_id = 78;
     assert_int_equal(handshake_check(&self, &known, &hello, refusal), HANDSHAKE_FENCED);
 }
