@@ -85,8 +85,7 @@ def test_a_daily_backup_brings_every_secret_back_with_its_passphrase_and_none_wi
             assert "encrypted with your passphrase: accounts" in said and "missing" not in said, said
         node.stop()
         shutil.rmtree(data)
-        assert "--yes to restore it without" in snapshot("restore", backup, *config, status=1) and not os.path.exists(data)
-        assert "missing, because you gave no passphrase: accounts" in snapshot("restore", backup, *config, "--yes")
+        assert "missing, because you gave no passphrase: accounts" in snapshot("restore", backup, *config)
         node.start()
 
         def restore(*words):

@@ -119,8 +119,7 @@ def test_one_node_alone_takes_up_the_backup_of_all(release):
         address = node.sql(f"select address from leases where hw_address = '{KNOWN}'")[0][0]
         shutil.rmtree(os.path.join(node.folder, "data"))
         node.configure([1], "")
-        run(LEASEHOLD, "snapshot", "restore", os.path.join(release, "backup"), "--yes",
-            "--config", os.path.join(node.folder, "node.yaml"))
+        run(LEASEHOLD, "snapshot", "restore", os.path.join(release, "backup"), "--config", os.path.join(node.folder, "node.yaml"))
         node.start()
         assert wait_for(node.is_ready), node.log_text()[-3000:]
         assert node.status()["feature_level"] >= 10, "a restore finishes the earlier upgrades"

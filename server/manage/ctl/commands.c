@@ -573,7 +573,7 @@ const struct ctl_command ctl_commands[] = {
                 "answers, unless you add --force. Then add the others with node invite.\n\n"
                 "Accounts, tokens and other secrets come back with the passphrase of the backup, "
                 "which is an admin's password unless you have set another. A terminal asks for "
-                "it; otherwise add --passphrase-file, or --yes to go on without them. After a "
+                "it; a script adds --passphrase-file, or goes on without them. After a "
                 "wrong passphrase or an interruption, run the command again.\n\n"
                 "With an offline CA, restore the same FILE on every member of the new cluster, and "
                 "start them. --config names the member's node.yaml, and this the directory, which "

@@ -150,13 +150,8 @@ static int ask_and_unseal(struct ctl_snapshot *s, const struct ctl_line *line)
     const char *opener = opener_text(s, text);
     const bool has_yes = line->values[CTL_OPTION_YES] != nullptr;
 
-    if (!ctl_is_interactive(line)) {
-        return has_yes ? CTL_DONE
-                       : ctl_fail(
-                             CTL_REFUSED,
-                             "the backup needs %s, and nothing was changed; next step: add "
-                             "--passphrase-file, or --yes to restore it without " SECRETS_TEXT,
-                             opener);
+    if (!ctl_is_interactive(line)) { /* a script that names no passphrase has mistyped none */
+        return CTL_DONE;
     }
     (void)printf("The backup needs %s.\n", opener);
     (void)fflush(stdout);
