@@ -477,8 +477,7 @@ static void note_macs(struct kea_import *in)
             PLAN_CHANGED,
             in->line_by_mac6,
             "IPv6 reservations by hw-address: Kea compared it with the MAC address in the DUID, "
-            "and "
-            "the nodes compare it with that of the sender; for a host whose DUID comes from "
+            "and the nodes compare it with that of the sender; for a host whose DUID comes from "
             "another adapter, write its duid");
     }
 }
