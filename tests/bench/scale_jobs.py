@@ -139,6 +139,35 @@ def request_job(method, path, body=None, before=None):
     return Job(f"{method} {path} {body['command'] if path.startswith('/kea') else ''}".strip(), run, step(before))
 
 
+def rename_hosts(site):
+    """Gives them names that they have not had yet, so that the file is not outdated."""
+    run_words(site, "?reservation import hosts.csv")
+    site.write("edited.csv", site.read("hosts.csv").replace("fixed-", filled(site, "host{serial}-")))
+
+
+def shell_job(statement):
+    return Job(statement, lambda site: site.run("sqlite3", "-readonly", "-csv", site.node.database, statement))
+
+
+def of_both_families(columns):
+    return f"select {columns} from active_leases union all select {columns} from active_leases6"
+
+
+RENAME = command_job("reservation import edited.csv --update", rename_hosts)
+PACK = Job("zstd", lambda site: site.run("zstd", "--single-thread", "--stdout", site.node.database))
+# By the name of a job, the least that its work can cost.
+FLOORS = {
+    "sql select * from history --format csv": shell_job("select * from history"),
+    "lease list": shell_job(of_both_families("address, hw_address, hostname, state, expires_at, dns_name")),
+    "client list": shell_job(of_both_families("hw_address, address, network, renewed_at, hostname") +
+                             " union all select hw_address, address, network, null, hostname from reservations"),
+    "names list": shell_job("select name, zone, address, target, machine, since, in_dns from names order by zone, name"),
+    "snapshot save backup --force": PACK,
+    "verify": PACK,
+    RENAME.name: command_job(f"reservation import hosts.csv < {UNRESERVE_ALL}"),
+}
+
+
 def sent_routes():
     """The names of the routes that some command sends."""
     sources = [path for ending in ("c", "def") for path in (SOURCE / "server/manage/ctl").rglob(f"*.{ending}")]
@@ -163,7 +192,7 @@ def of(site):
     captures = {key: urllib.parse.quote(value) for key, value in CAPTURES.items()}
     jobs = [request_job(method, f"{path.format(**captures)}?{query}".removesuffix("?"))
             for method, path, _ in routes if method == "GET" for query in QUERIES.get(path, [""])]
-    jobs += [*map(import_job, WRITERS), *map(command_job, COMMANDS)]
+    jobs += [*map(import_job, WRITERS), *map(command_job, COMMANDS), RENAME]
     jobs += [command_job("block remove --where origin=command --yes", Site.add_blocks)]
     jobs += [request_job(*request) for request in REQUESTS] + [*map(command_job, ENDING)]
     asked, sent = {(method, route) for method, path, *_ in REQUESTS for _, route, _ in routes

@@ -56,7 +56,7 @@ def network(n):
 
 class Site:
     def __init__(self, program, networks):
-        self.program, self.networks = program, range(networks)
+        self.program, self.networks = os.path.abspath(program), range(networks)
         self.used, self.idle_share = [], 0
         self.serials, self.digits = itertools.cycle(range(50, 150)), itertools.cycle(range(10))
 
@@ -134,12 +134,15 @@ class Site:
         if not wait_for(self.node.is_ready, PATIENCE_S):
             raise RuntimeError(self.node.log_text()[-2000:])
 
-    def command(self, *words, output="output", exits=(0,)):
-        """Runs a command on the node's host, and adds what it has used to `used`. GNU time starts it, because a child of
+    def command(self, *words, **how):
+        self.run(self.program, *words, **how)
+
+    def run(self, *words, output="output", exits=(0,)):
+        """Runs a program on the node's host, and adds what it has used to `used`. GNU time starts it, because a child of
         this large process would inherit its peak of memory."""
         with open(self.path(output), "w") as out, Inside(self.node.namespace):
             before = children_seconds()
-            done = subprocess.run(["/usr/bin/time", "-o", "used", "-f", "%M", self.program, *words], cwd=self.lab.folder,
+            done = subprocess.run(["/usr/bin/time", "-o", "used", "-f", "%M", *words], cwd=self.lab.folder,
                                   env={**os.environ, "LEASEHOLD_SOCKET": self.node.socket, "VISUAL": EDITOR},
                                   stdin=subprocess.DEVNULL, stdout=out, stderr=subprocess.PIPE, text=True, timeout=PATIENCE_S)
         self.used.append(Used(children_seconds() - before, int(self.read("used").split()[-1]) // 1024))
