@@ -149,6 +149,7 @@ static void apply_params(struct dhcpd_import *in, const struct dhcpd_scope *scop
         PARAM("echo-client-id", echo_client_id, "yes"),
         PARAM("bootp", bootp, "static"),
         PARAM("dynamic-bootp-lease-length", bootp_lease_time, "infinite"),
+        PARAM("abandon-lease-time", probation, "1h"),
         PARAM("option dhcp6.preference", preference, "0"),
         PARAM("option dhcp6.rapid-commit", rapid_commit, "no"),
     };

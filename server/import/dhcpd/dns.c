@@ -13,11 +13,6 @@ struct updates {
     bool has_style, is_off, without_forward;
 };
 
-static bool is_off(struct dhcpd_statement *s)
-{
-    return dhcpd_is(s, 1, "off") || plan_is_off_value(dhcpd_word(s, 1));
-}
-
 /* --- zones and keys, which are global wherever they are declared --- */
 
 static void take_zone(struct plan *p, struct dhcpd_statement *block)
@@ -83,14 +78,14 @@ static bool take_statement(struct plan *p, struct dhcpd_statement *s, struct upd
         return false;
     }
     if (dhcpd_is(s, 0, "ddns-update-style")) {
-        u->has_style = !is_off(s);
+        u->has_style = !dhcpd_is_off(s);
         u->config.line = s->line;
     } else if (dhcpd_is(s, 0, "ddns-updates")) {
-        u->is_off = is_off(s);
+        u->is_off = dhcpd_is_off(s);
     } else if (dhcpd_is(s, 0, "do-forward-updates")) {
-        u->without_forward = is_off(s);
+        u->without_forward = dhcpd_is_off(s);
     } else if (dhcpd_is(s, 0, "do-reverse-updates")) {
-        u->config.without_reverse = is_off(s);
+        u->config.without_reverse = dhcpd_is_off(s);
     } else if (dhcpd_is(s, 0, "ddns-domainname")) {
         u->config.domain = s->words[1];
     } else if (
@@ -102,27 +97,60 @@ static bool take_statement(struct plan *p, struct dhcpd_statement *s, struct upd
     return true;
 }
 
-/* Reports a DDNS statement that the `names` section of a network cannot express. */
-static void note_statement(struct plan *p, struct dhcpd_statement *s)
+/* Returns what differs here from a DDNS statement that `names` cannot express, or nullptr. */
+static const char *loss_of(struct dhcpd_statement *s)
 {
-    static const struct plan_unread words[] = {
+    static const char all_or_none[] = "all clients of a network have names here, or none";
+    static const char of_source[] =
+        "each node sends updates from its own address; let the DNS server take them from all";
+    static const char of_conflicts[] = "a name that another client has in DNS is not overwritten "
+                                       "here; the client gets a numbered one";
+
+    static const struct {
+        const char *word;
+        bool is_switch; /* it matters only if it is off */
+        const char *text;
+    } words[] = {
         { "ddns-hostname",
-         "a client is named by the hostname of its reservation here, else by what it sends" },
-        { "ddns-domainname", "a network has one zone here; write it under names"            },
-        { "ddns-updates",    "all clients of a network have names here, or none"            },
-        { "ddns-ttl",        "write one ttl under names"                                    },
+         false,                               "a client is named by the hostname of its reservation here, else by what it sends" },
+        { "ddns-domainname",           false, "a network has one zone here; write it under names"                                },
+        { "ddns-ttl",                  false, "write one ttl under names"                                                        },
+        { "ddns-local-address4",       false, of_source                                                                          },
+        { "ddns-local-address6",       false, of_source                                                                          },
+        { "ddns-updates",              true,  all_or_none                                                                        },
+        { "do-forward-updates",        true,  all_or_none                                                                        },
+        { "do-reverse-updates",        true,  "all clients of a network have PTR records here, or none"                          },
+        { "ddns-guard-id-must-match",  true,  of_conflicts                                                                       },
+        { "update-conflict-detection", true,  of_conflicts                                                                       },
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(words); i++) {
-        if (dhcpd_is(s, 0, words[i].word) && !(dhcpd_is(s, 0, "ddns-updates") && !is_off(s))) {
-            plan_note(p, PLAN_LEFT_OUT, s->line, "%s: %s", words[i].word, words[i].text);
-            s->is_read = true;
+        if (dhcpd_is(s, 0, words[i].word)) {
+            return !words[i].is_switch || dhcpd_is_off(s) ? words[i].text : nullptr;
         }
+    }
+    if (dhcpd_is(s, 0, "ddns-rev-domainname") && !dhcpd_is(s, 1, "in-addr.arpa.") &&
+        !dhcpd_is(s, 1, "in-addr.arpa")) {
+        return "PTR records go only into the usual reverse zones here";
+    }
+    return nullptr;
+}
+
+static void note_statement(struct plan *p, struct dhcpd_statement *s)
+{
+    const char *loss = loss_of(s);
+
+    if (loss != nullptr) {
+        plan_note(p, PLAN_LEFT_OUT, s->line, "%s: %s", s->words[0], loss);
+        s->is_read = true;
+    }
+    if (dhcpd_is(s, 0, "allow") && dhcpd_is(s, 1, "client-updates")) {
+        plan_note(p, PLAN_LEFT_OUT, s->line, "allow client-updates: %s", plan_lost_client_updates);
     }
     if (dhcpd_is(s, 0, "update-static-leases")) {
         plan_note(
             p,
-            is_off(s) ? PLAN_CHANGED : PLAN_TAKEN,
+            dhcpd_is_off(s) ? PLAN_CHANGED : PLAN_TAKEN,
             s->line,
             "update-static-leases: hosts with an address and a host-name are in DNS here; a record "
             "of yours with that address is taken over, and one with another address stays");

@@ -45,7 +45,7 @@ struct dhcpd_vendor_option {
 /* Parameters that Leasehold has per network, in the syntax of network.yaml; nullptr: not set. */
 struct dhcpd_params {
     const char *server_identifier, *always_broadcast, *conflict_detection, *match_client_id;
-    const char *echo_client_id, *bootp, *bootp_lease_time;
+    const char *echo_client_id, *bootp, *bootp_lease_time, *probation;
     const char *preference, *rapid_commit; /* DHCPv6 */
 };
 
@@ -139,6 +139,9 @@ void dhcpd_take_statements(
     struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_scope *scope);
 
 /* The same for one statement. */
+/* Returns true if the value of the statement means off or default. */
+bool dhcpd_is_off(struct dhcpd_statement *s);
+
 void dhcpd_take_statement(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope);
 

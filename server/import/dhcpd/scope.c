@@ -249,6 +249,11 @@ static bool is_true(struct dhcpd_statement *s)
     return dhcpd_is(s, 1, "on") || dhcpd_is(s, 1, "true") || dhcpd_is(s, 1, "1");
 }
 
+bool dhcpd_is_off(struct dhcpd_statement *s)
+{
+    return dhcpd_is(s, 1, "off") || plan_is_off_value(dhcpd_word(s, 1));
+}
+
 static bool is_permit(struct dhcpd_statement *s)
 {
     return dhcpd_is(s, 0, "allow") || dhcpd_is(s, 0, "deny") || dhcpd_is(s, 0, "ignore");
@@ -321,6 +326,15 @@ static bool is_for_no_bootp(struct dhcpd_statement *s)
            (dhcpd_is(s, 1, "bootp") || dhcpd_is(s, 1, "dynamic"));
 }
 
+static void take_probation(
+    struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_params *h)
+{
+    uint64_t seconds = 0;
+
+    take_seconds(in, s, &seconds);
+    h->probation = seconds == 0 ? nullptr : plan_duration(in->plan, seconds);
+}
+
 static bool take_param(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
@@ -330,6 +344,8 @@ static bool take_param(
         scope->authoritative = "no";
     } else if (dhcpd_is(s, 0, "use-host-decl-names")) {
         scope->names_hosts = is_true(s);
+    } else if (scope->kind == DHCPD_TOP && dhcpd_is(s, 0, "abandon-lease-time")) {
+        take_probation(in, s, &scope->params);
     } else if (dhcpd_is(s, 0, "vendor-option-space")) {
         scope->vendor_space = dhcpd_word(s, 1);
     } else if (scope->kind != DHCPD_POOL && is_about_unknown(s)) {
@@ -344,26 +360,62 @@ static bool take_param(
     return true;
 }
 
-/* Returns true for a parameter that only repeats the network's value, or has no effect. */
+static bool is_set_to(const char *param, const char *value)
+{
+    return param != nullptr && strcmp(param, value) == 0;
+}
+
+/* Returns true for a permit that only repeats the network's value, or has no effect. */
 static bool is_usual(struct dhcpd_statement *s, const struct dhcpd_scope *scope)
 {
-    static const char *const none[] = { "booting", "client-updates", "declines", "duplicates" };
-    const struct dhcpd_params *h = &scope->params;
+    const bool allows = dhcpd_is(s, 0, "allow");
 
-    for (unsigned i = 0; is_permit(s) && i < ARRAY_LENGTH(none); i++) {
-        if (dhcpd_is(s, 1, none[i])) {
-            return true;
-        }
+    if (is_bootp(s)) {
+        return allows != is_set_to(scope->params.bootp, "none");
     }
-    if (dhcpd_is(s, 0, "always-broadcast")) {
-        return is_true(s) ==
-               (h->always_broadcast != nullptr && strcmp(h->always_broadcast, "yes") == 0);
+    if (dhcpd_is(s, 1, "declines") || dhcpd_is(s, 1, "duplicates")) {
+        return allows;
     }
-    return is_bootp(s) &&
-           dhcpd_is(s, 0, "allow") != (h->bootp != nullptr && strcmp(h->bootp, "none") == 0);
+    return is_permit(s) && (dhcpd_is(s, 1, "booting") || dhcpd_is(s, 1, "client-updates"));
 }
 
 static const char of_network[] = "here it is the same for a whole network; write it there";
+
+/* Reports a switch of a pool, class or host that differs from that of the network. Returns false
+ * for other statements. */
+static bool take_narrow_switch(
+    struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *scope)
+{
+    const struct dhcpd_params *h = &scope->params;
+
+    const struct {
+        const char *word;
+        bool is_on;
+    } switches[] = {
+        { "always-broadcast",   is_set_to(h->always_broadcast,    "yes") },
+        { "echo-client-id",     !is_set_to(h->echo_client_id,     "no")  },
+        { "ignore-client-uids", is_set_to(h->match_client_id,     "no")  },
+        { "ping-check",         !is_set_to(h->conflict_detection, "no")  },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(switches); i++) {
+        if (!dhcpd_is(s, 0, switches[i].word)) {
+            continue;
+        }
+        if (is_true(s) != switches[i].is_on) {
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                s->line,
+                "%s of %s: %s",
+                s->text,
+                scope->subject,
+                of_network);
+        }
+        return true;
+    }
+    return false;
+}
 
 /* dhcpd judges a DHCPv4 leasequery in the scope of the subnet of its giaddr, else at the top. */
 static void take_leasequery(
@@ -407,7 +459,7 @@ static void take(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcp
         plan_set_grave(in->plan);
     } else if (
         !take_time(in, s, scope) && !take_boot_value(in, s, scope) && !take_param(in, s, scope) &&
-        !is_usual(s, scope)) {
+        !is_usual(s, scope) && !take_narrow_switch(in, s, scope)) {
         s->subject = scope->subject;
     }
 }
@@ -430,17 +482,40 @@ void dhcpd_take_statements(
 
 /* --- statements that are not imported --- */
 
+static const char of_declines[] =
+    "a declined address goes into quarantine here; limits: declines bounds their number";
+static const char of_duplicates[] =
+    "each client identifier of a MAC address has its own lease here; write limits: "
+    "leases-per-hw-address";
+static const char of_ports[] = "the nodes use only the standard ports of DHCP";
+static const char of_roaming[] =
+    "a client that moves to another network keeps its old lease here until that expires";
+
 static const struct plan_unread unread_keys[] = {
+    /* these values are ours */
+    { "local-port 67", nullptr },
+    { "local-port 547", nullptr },
+    { "remote-port 68", nullptr },
+    { "remote-port 546", nullptr },
+    { "prefix-length-mode prefer", nullptr },
+    /* clients notice these */
+    { "adaptive-lease-time-threshold",
+     "leases get no shorter when a pool fills; shorten lease-time if the pool runs out" },
     { "allow bootp", of_network },
-    { "always-broadcast", of_network },
     { "append", "write the whole list as an option" },
     { "deny bootp", of_network },
+    { "deny declines", of_declines },
+    { "deny duplicates", of_duplicates },
     { "default", "write it as an option" },
     { "execute*", plan_lost_script },
     { "get-lease-hostnames",
      "they were told the name that DNS has for their address; write a hostname into the "
       "reservations that need one" },
     { "ignore bootp", of_network },
+    { "ignore declines", of_declines },
+    { "ignore duplicates", of_duplicates },
+    { "infinite-is-reserved",
+     "a client that asks for an infinite lease gets no reservation by that; add one for it" },
     { "!ldap-server",
      "the hosts and subnets in LDAP are missing here; import the file that ldap-debug-file "
       "names" },
@@ -448,17 +523,25 @@ static const struct plan_unread unread_keys[] = {
      "their number is not limited here; write limits: leases-per-circuit into the network where "
       "it counts the clients behind a port" },
     { "limit-*", "here an IA has an address in each subnet, or one prefix" },
+    { "local-port", of_ports },
     { "min-secs", "they are answered at once; write delay-threshold into the network" },
+    { "omapi-port",
+     "hosts that programs have added by OMAPI are only in dhcpd.leases, and get no reservation "
+      "here; copy them into this file, and let the programs use the API (API.md)" },
+    { "one-lease-per-client", of_roaming },
+    { "prefix-length-mode", "a router gets a prefix of the nearest length that a pool has" },
     { "prepend", "write the whole list as an option" },
+    { "release-on-roam", of_roaming },
+    { "remote-port", of_ports },
+    { "spawn", "a client that lacks this value was not in the class, and can be in it here" },
     { "use-lease-addr-for-default-route",
      "each client was given its own address as its router; write routers" },
     /* these affect no client, or match our behavior */
-    { "abandon-lease-time", nullptr },
-    { "adaptive-lease-time-threshold", nullptr },
+    { "abandon-lease-time", nullptr }, /* dhcpd reads it only at the top */
     { "always-reply-rfc1048", nullptr },
     { "check-secs-byte-order", nullptr },
     { "db-time-format", nullptr },
-    { "ddns-*", nullptr },
+    { "ddns-*", nullptr }, /* dns.c reports those that are in effect */
     { "delayed-ack", nullptr },
     { "dhcp-cache-threshold", nullptr },
     { "dhcpv6-*", nullptr },
@@ -467,8 +550,6 @@ static const struct plan_unread unread_keys[] = {
     { "failover", nullptr },
     { "fixed-address6", nullptr },
     { "fixed-prefix6", nullptr },
-    { "ignore-client-uids", nullptr },
-    { "infinite-is-reserved", nullptr },
     { "interface", nullptr },
     { "key", nullptr },
     { "ldap-*", nullptr },
@@ -477,17 +558,12 @@ static const struct plan_unread unread_keys[] = {
     { "log*", nullptr },
     { "max-ack-delay", nullptr },
     { "omapi-*", nullptr },
-    { "one-lease*", nullptr },
     { "pid-file-name", nullptr },
     { "ping-*", nullptr },
-    { "prefix-length-mode", nullptr },
-    { "release-on-roam", nullptr },
-    { "remote-port", nullptr },
     { "server-duid", nullptr },
     { "server-id-check", nullptr },
     { "set", nullptr },
     { "site-option-space", nullptr },
-    { "spawn", nullptr },
     { "stash-agent-options", nullptr },
     { "unset", nullptr },
     { "update-*", nullptr },
@@ -497,7 +573,7 @@ static const struct plan_unread unread_keys[] = {
 void dhcpd_note_rest(struct dhcpd_import *in, struct dhcpd_statement *s)
 {
     for (; s != nullptr; s = s->next) {
-        bool is_nothing = s->n_words == 2 && plan_is_off_value(s->words[1]);
+        bool is_nothing = s->n_words == 2 && dhcpd_is_off(s);
 
         if (s->subject != nullptr && !s->is_read && !is_nothing) {
             plan_note_unread(in->plan, unread_keys, s->line, s->text, s->subject);

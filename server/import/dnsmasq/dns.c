@@ -12,9 +12,22 @@ static const char advice[] =
     "keep dnsmasq as the resolver, and give it the lines of leasehold names forward dnsmasq (or "
     "pihole)";
 
+/* Returns the last duration of @key, or nullptr if that is 0, for which we have no TTL. */
+static const char *ttl_of(struct dnsmasq_import *in, const char *key)
+{
+    uint64_t seconds = 0;
+
+    for (const struct dnsmasq_line *l = dnsmasq_lines(in, key); l != nullptr; l = l->same) {
+        if (l->n != 1 || !values_parse_number(l->items[0].text, INT32_MAX, &seconds)) {
+            seconds = 0;
+        }
+    }
+    return seconds == 0 ? nullptr : plan_duration(in->plan, seconds);
+}
+
 /* Applies the last domain= line that covers @subnet. A line with an address range beats one
  * without. */
-static void take_domain(struct dnsmasq_import *in, struct plan_subnet *subnet)
+static void take_domain(struct dnsmasq_import *in, struct plan_subnet *subnet, const char *ttl)
 {
     struct ip4 some = subnet->pools == nullptr ? ip4_of(subnet->prefix.network.value + 1)
                                                : subnet->pools->range.first;
@@ -36,6 +49,7 @@ static void take_domain(struct dnsmasq_import *in, struct plan_subnet *subnet)
             (struct plan_dns_config){
                 .line = best->line,
                 .domain = strcmp(best->items[0].text, "#") == 0 ? nullptr : best->items[0].text,
+                .ttl = ttl,
                 .advice = advice });
     }
 }
@@ -158,9 +172,22 @@ void dnsmasq_take_dns(struct dnsmasq_import *in)
     if (in->has_no_dns || dnsmasq_lines(in, "domain") == nullptr) {
         return;
     }
+
+    const char *ttl =
+        ttl_of(in, dnsmasq_lines(in, "dhcp-ttl") != nullptr ? "dhcp-ttl" : "local-ttl");
+    const struct dnsmasq_line *by_clients = dnsmasq_lines(in, "dhcp-client-update");
+
+    if (by_clients != nullptr) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            by_clients->line,
+            "dhcp-client-update: %s",
+            plan_lost_client_updates);
+    }
     for (struct plan_network *n = in->plan->networks; n != nullptr; n = n->next) {
         for (struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
-            take_domain(in, s);
+            take_domain(in, s, ttl);
         }
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {

@@ -263,6 +263,37 @@ static void take_directory(struct dnsmasq_import *in, const struct dnsmasq_line 
     }
 }
 
+static const char no_lease_max[] = "only the size of the pools limits the number of leases here";
+
+/* The limit matters only if the pools have more addresses. */
+static void take_lease_max(struct dnsmasq_import *in, const struct dnsmasq_line *l)
+{
+    uint64_t limit = 0;
+    uint64_t n_addresses = 0;
+
+    if (l != dnsmasq_lines(in, l->key)) { /* counts the pools once */
+        plan_note(in->plan, PLAN_LEFT_OUT, l->line, "a further dhcp-lease-max: %s", no_lease_max);
+        return;
+    }
+    for (const struct plan_network *n = in->plan->networks; n != nullptr; n = n->next) {
+        for (const struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
+            for (const struct plan_pool *pool = s->pools; pool != nullptr; pool = pool->next) {
+                n_addresses += (uint64_t)pool->range.last.value - pool->range.first.value + 1;
+            }
+        }
+    }
+
+    const bool is_lower = l->n == 1 && values_parse_number(l->items[0].text, UINT32_MAX, &limit) &&
+                          limit < n_addresses;
+
+    plan_note(
+        in->plan,
+        is_lower ? PLAN_LEFT_OUT : PLAN_UNRELATED,
+        l->line,
+        "dhcp-lease-max: %s",
+        no_lease_max);
+}
+
 /* The line is imported in a separate pass. */
 static void take_later(struct dnsmasq_import *, const struct dnsmasq_line *)
 {
@@ -298,6 +329,7 @@ static const struct {
     { "conf-dir",           take_directory      },
     { "dhcp-hostsdir",      take_directory      },
     { "dhcp-optsdir",       take_directory      },
+    { "dhcp-lease-max",     take_lease_max      },
     { "dhcp-range",         take_later          },
     { "pxe-service",        take_later          },
 };
@@ -309,39 +341,43 @@ static const char relay[] =
 
 /* How to report keys that are not imported; see struct plan_unread. */
 static const struct plan_unread unread_keys[] = {
-    { "!conf-*",             other_file                                                        },
-    { "!dhcp-hosts*",        other_file                                                        },
-    { "!dhcp-opts*",         other_file                                                        },
+    { "!conf-*",             other_file                                                          },
+    { "!dhcp-hosts*",        other_file                                                          },
+    { "!dhcp-opts*",         other_file                                                          },
     { "!read-ethers",
-     "the addresses in /etc/ethers are not reserved here; add that file, and import again"     },
-    { "dhcp-reply-delay",    "write delay-threshold with the number of a node"                 },
-    { "dhcp-alternate-port", "clients that ask there are not served; they must ask at port 67" },
-    { "dhcp-relay",          relay                                                             },
-    { "dhcp-split-relay",    relay                                                             },
+     "the addresses in /etc/ethers are not reserved here; add that file, and import again"       },
+    { "dhcp-reply-delay",    "write delay-threshold with the number of a node"                   },
+    { "dhcp-alternate-port", "clients that ask there are not served; they must ask at port 67"   },
+    { "dhcp-relay",          relay                                                               },
+    { "dhcp-split-relay",    relay                                                               },
     { "dhcp-proxy",
      "clients behind a relay renew with the node itself, not through the relay; routers between "
-      "them must let that pass"                                                                },
+      "them must let that pass"                                                                  },
     { "enable-tftp",
      "dnsmasq serves the boot files, and nobody does here; keep dnsmasq for that, or another "
-      "server, and write next-server with its address"                                         },
-    { "shared-network",      "write both subnets into one network"                             },
-    { "dhcp-script",         plan_lost_script                                                  },
-    { "dhcp-luascript",      plan_lost_script                                                  },
-    { "leasequery",          plan_lost_leasequery                                              },
-    { "dhcp-generate-names", "clients that send no name have none in DNS here"                 },
+      "server, and write next-server with its address"                                           },
+    { "shared-network",      "write both subnets into one network"                               },
+    { "dhcp-script",         plan_lost_script                                                    },
+    { "dhcp-luascript",      plan_lost_script                                                    },
+    { "leasequery",          plan_lost_leasequery                                                },
+    { "dhcp-generate-names", "clients that send no name have none in DNS here"                   },
+    { "dhcp-sequential-ip",  "a new client gets any free address here, not the lowest"           },
+    { "bridge-interface",    "name each of these interfaces under links in node.yaml"            },
+    { "no-dhcp*",
+     "the file does not say which subnet this interface has; if a range is in it, take that out" },
+    /* dns.c takes these, if dnsmasq has a domain */
+    { "dhcp-client-update",  nullptr                                                             },
+    { "dhcp-ignore-names",   nullptr                                                             },
+    { "dhcp-ttl",            nullptr                                                             },
     /* these affect no client, or match our behavior */
-    { "dhcp-client-update",  nullptr                                                           },
-    { "dhcp-duid",           nullptr                                                           },
-    { "dhcp-fqdn",           nullptr                                                           },
-    { "dhcp-ignore-names",   nullptr                                                           },
-    { "dhcp-lease*",         nullptr                                                           },
-    { "dhcp-scriptuser",     nullptr                                                           },
-    { "dhcp-sequential-ip",  nullptr                                                           },
-    { "dhcp-ttl",            nullptr                                                           },
+    { "dhcp-duid",           nullptr                                                             },
+    { "dhcp-fqdn",           nullptr                                                             },
+    { "dhcp-leasefile",      nullptr                                                             },
+    { "dhcp-scriptuser",     nullptr                                                             },
     /* any other DHCP or PXE key is reported; the rest is not about DHCP */
-    { "dhcp-*",              ""                                                                },
-    { "pxe-*",               ""                                                                },
-    { "*",                   nullptr                                                           },
+    { "dhcp-*",              ""                                                                  },
+    { "pxe-*",               ""                                                                  },
+    { "*",                   nullptr                                                             },
 };
 
 static void take_line(struct dnsmasq_import *in, const struct dnsmasq_line *l)

@@ -253,6 +253,9 @@ static void take_server(struct openwrt_import *in, struct tree *s)
         { "authoritative", "dhcp-authoritative", true  },
         { "noping",        "no-ping",            true  },
         { "rapidcommit",   "dhcp-rapid-commit",  true  },
+        { "sequential_ip", "dhcp-sequential-ip", true  },
+        { "dhcpleasemax",  "dhcp-lease-max",     false },
+        { "local_ttl",     "local-ttl",          false },
         { "port",          "port",               false },
         { "address",       "address",            false },
         { "dhcp_boot",     "dhcp-boot",          false },
@@ -405,9 +408,9 @@ static void note_rest(struct openwrt_import *in)
     };
     static const struct plan_unread unread_keys[] = {
         { "broadcast", "write always-broadcast into its network" },
+        { "dhcpv4_forcereconf", "the nodes cannot make a client renew, and serve all clients" },
         /* about DNS, IPv6, or the operation of the server */
         { "captive_portal_uri", nullptr },
-        { "dhcpv4_forcereconf", nullptr },
         { "dhcpv6_raw", "write its options by their names" },
         { "dhcpv6*", nullptr },
         { "dhcp_option*", nullptr }, /* odhcpd ignores it */

@@ -35,6 +35,10 @@ static struct tree *add(struct pfsense_import *in, struct tree *list, unsigned l
 static const struct plan_unread unread_keys[] = {
     /* these affect no client, or match our behavior */
     { "allocator", nullptr },
+    { "dhcp_socket_type", nullptr },
+    { "fwrules", nullptr },
+    { "interfaces", nullptr },
+    { "service_sockets_*", nullptr },
     { "ddns_*", nullptr },
     { "description", nullptr },
     { "ha*", nullptr },
@@ -302,6 +306,7 @@ int opnsense_import_kea(struct pfsense_import *in, struct tree *kea)
     }
     opnsense_index_uuids(in, tree_child(kea, "options"));
     set(in, dhcp4, "valid-lifetime", lifetime == nullptr ? lifetime_of_opnsense : lifetime);
+    set(in, dhcp4, "decline-probation-period", tree_text(general, "decline_probation_period"));
     for (struct tree *n = tree_child(tree_child(kea, "subnets"), "subnet4"); n != nullptr;
          n = tree_next_sibling(n)) {
         struct tree *subnet = add(in, subnets, n->line);
@@ -326,7 +331,6 @@ int opnsense_import_kea(struct pfsense_import *in, struct tree *kea)
             "Kea is configured by hand: import /usr/local/etc/kea/kea-dhcp4.conf with leasehold "
             "import kea");
     }
-    general->is_reported = true;
     tree_note_rest(in->plan, kea, unread_keys);
 
     int r = import_kea_object(in->plan, dhcp4, in->options);

@@ -415,8 +415,6 @@ static const struct plan_unread unread_keys[] = {
     { "domain*", nullptr },
     { "enable_ra", nullptr },
     { "fqdn", nullptr },
-    { "host_ping", nullptr },
-    { "lease_max", nullptr },
     { "local", nullptr },
     { "log_*", nullptr },
     { "nosync", nullptr },
@@ -434,6 +432,7 @@ static void put_params(struct lines *lines, struct tree *dhcp)
                              ? tree_text(dhcp, "domain")
                              : tree_text(tree_child(lines->in->root, "system"), "domain");
     const char *delay = tree_text(dhcp, "reply_delay");
+    const char *limit = tree_text(dhcp, "lease_max");
     unsigned line = dhcp == nullptr ? lines->dnsmasq->line : dhcp->line;
 
     if (pfsense_is_on(dhcp, "authoritative") && tree_text(dhcp, "authoritative") != nullptr) {
@@ -444,6 +443,12 @@ static void put_params(struct lines *lines, struct tree *dhcp)
     }
     if (tree_text_is(dhcp, "enable_ra", "1")) {
         (void)inner_put(&lines->made, line, "enable-ra");
+    }
+    if (tree_text_is(dhcp, "host_ping", "0")) {
+        (void)inner_put(&lines->made, line, "no-ping");
+    }
+    if (limit != nullptr && strcmp(limit, "0") != 0) {
+        (void)inner_put(&lines->made, line, "dhcp-lease-max=%s", limit);
     }
     if (delay != nullptr && strcmp(delay, "0") != 0) {
         (void)inner_put(&lines->made, line, "dhcp-reply-delay=%s", delay);

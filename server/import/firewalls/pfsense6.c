@@ -13,6 +13,8 @@
 /* How to report elements that are not imported; see struct plan_unread. */
 static const struct plan_unread unread_keys[] = {
     { "ddnsupdate", plan_names_of_ipv6 },
+    { "ddns_dns_server", plan_names_of_ipv6 },
+    { "decline_probation_period", "write probation into the network" },
     { "numberoptions", "write them as option-N under ipv6" },
     /* the router keeps sending router advertisements */
     { "ra*", nullptr },
@@ -26,13 +28,17 @@ static const struct plan_unread unread_keys[] = {
     { "dnsreg*", nullptr },
     { "domain", nullptr },
     { "earlydnsregpolicy", nullptr },
+    { "fwrules", nullptr },
     { "ha*", nullptr },
+    { "interfaces", nullptr },
     { "lexpire", nullptr },
+    { "mac_sources", nullptr },
     { "maxleasetime", nullptr },
     { "pd-allocator", nullptr },
     { "pddellen", nullptr }, /* this and the next: without Kea, or without a pool */
     { "pdprefix*", nullptr },
     { "prefixlength", nullptr }, /* without a range */
+    { "service_sockets_*", nullptr },
     { "subnet_id", nullptr },
     { .word = nullptr },
 };
@@ -776,7 +782,6 @@ static void take_kea(struct pfsense_import *in, struct tree *kea)
             "what Kea serves in IPv6 beside the subnets of this file: import "
             "/usr/local/etc/kea/kea-dhcp6.conf with leasehold import kea");
     }
-    general->is_reported = true;
     kea->subject = "Kea's DHCPv6";
     tree_note_rest(in->plan, kea, unread_keys);
 }

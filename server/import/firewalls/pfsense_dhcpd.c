@@ -22,7 +22,6 @@ static const struct plan_unread unread_keys[] = {
     { "failover_*", nullptr },
     { "nonak", nullptr },
     { "omapi*", nullptr },
-    { "staticarp", nullptr },
     { "statsgraph", nullptr },
     { .word = nullptr },
 };
@@ -222,6 +221,15 @@ static void take_section(struct pfsense_import *in, struct tree *n, struct pfsen
     put_subnet(in, &s);
     for (struct tree *m = tree_child(n, "staticmap"); m != nullptr; m = tree_next_sibling(m)) {
         put_host(in, &s, m, number++);
+    }
+    if (pfsense_is_on(n, "staticarp")) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            tree_child(n, "staticarp")->line,
+            "static ARP on %s: the router talks only to the hosts of its own static mappings, and "
+            "learns of no reservation that you add here; turn it off before the cutover",
+            s.interface.name);
     }
     n->subject = s.interface.name;
     tree_note_rest(in->plan, n, unread_keys);

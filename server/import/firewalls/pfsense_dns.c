@@ -68,6 +68,26 @@ static void take_section(struct pfsense_import *in, struct tree *n, struct plan_
     };
 
     take_updates(in->plan, &u);
+    if (tree_text_is(n, "ddnsclientupdates", "allow")) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            tree_child(n, "ddnsclientupdates")->line,
+            "ddnsclientupdates: %s",
+            plan_lost_client_updates);
+    }
+    for (struct tree *i = n->inside; i != nullptr; i = i->next) {
+        const char *own = tree_text(i, "ddnsdomain");
+
+        if (own != nullptr && !tree_text_is(i, "ddnsdomain", either(domain, ""))) {
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                i->line,
+                "the DNS domain %.80s of a pool or static mapping: a network has one zone here",
+                own);
+        }
+    }
 }
 
 /* --- the resolver of the router --- */

@@ -18,13 +18,16 @@
  * - pfSense, OPNsense: the dynamic DNS settings of an interface or subnet, with the key.
  * - pfSense, OPNsense, without DDNS: lease registration in the router's resolver.
  * - dnsmasq, Pi-hole, OpenWrt: `domain`; `host-record`, `address` and `cname` in that domain as
- *   `records`; `dhcp-name-match` for `dhcp-ignore-names` as `never`. All other names stay with
- *   dnsmasq.
+ *   `records`; `dhcp-name-match` for `dhcp-ignore-names` as `never`; `dhcp-ttl` or `local-ttl`. All
+ *   other names stay with dnsmasq.
  * - Windows Server: the DNS domain of each scope that updates DNS.
  *
  * If the old server sent no domain name, the import keeps it that way with `domain-name: {send:
  * no}`.
  */
+
+const char plan_lost_client_updates[] =
+    "the nodes register the name of each client, and tell it not to do so itself";
 
 const char *plan_dns_name(struct plan *p, const char *name)
 {

@@ -53,6 +53,9 @@ struct plan_dns {
     bool is_refused;
 };
 
+/* The note for a server that let clients register their names themselves. */
+extern const char plan_lost_client_updates[];
+
 /* Sets the DNS configuration of @subnet, which may be nullptr. A later call replaces it. */
 void plan_set_dns_config(struct plan *p, struct plan_subnet *subnet, struct plan_dns_config config);
 

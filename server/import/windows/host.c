@@ -75,6 +75,14 @@ void windows_take_reservation(
             target.subject);
         return;
     }
+    if (tree_text_is(n, "Type", "Bootp")) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            n->line,
+            "%s was only for BOOTP, and is for DHCP too here",
+            target.subject);
+    }
     windows_take_options(in, n, &target);
     windows_take_class_options(in, n, &target);
     take_hostname(&given, &made);

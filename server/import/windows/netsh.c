@@ -177,10 +177,49 @@ static void add_reserved(struct dump *d, const struct words *w, unsigned i)
     set(d, r, "ClientId", word(w, i + 1));
     set(d, r, "Name", word(w, i + 2));
     set(d, r, "Description", word(w, i + 3));
+    set(d, r, "Type", word(w, i + 4));
 }
 
-/* Returns false for a command that affects no client. */
-static bool take_scope_command(struct dump *d, const struct words *w, unsigned i)
+/* Reports a command that is not imported, without its values, which may be a password. */
+static void note_command(struct dump *d, const struct words *w, unsigned i)
+{
+    /* These affect no client, or match our behavior. */
+    static const struct plan_unread unread_keys[] = {
+        { "set auditlog", nullptr },
+        { "set bindings", nullptr },
+        { "set comment", nullptr },
+        { "set database*", nullptr },
+        { "set name", nullptr },
+        { "set napdeffail", nullptr },
+        { "set nappolicy", nullptr },
+        { "set server", nullptr },
+        { "v6", nullptr }, /* take_line() reports its scopes and options */
+        { .word = nullptr },
+    };
+
+    plan_note_unread(
+        d->plan,
+        unread_keys,
+        w->line,
+        plan_text(d->plan, "%s %s", word(w, i), word(w, i + 1)),
+        nullptr);
+}
+
+/* Takes a command that the server and a scope both have, for the element @n of either. */
+static void take_common_command(struct dump *d, struct tree *n, const struct words *w, unsigned i)
+{
+    if (is(w, i + 1, "optionvalue")) {
+        add_value(d, n, w, i + 2);
+    } else if (is(w, i + 1, "napstate")) {
+        (void)tree_add(d->plan, n, "NapEnabled", is(w, i + 2, "on") ? "true" : "false", w->line);
+    } else if (is(w, i + 1, "dnsconfig")) {
+        set(d, tree_add(d->plan, n, "DnsSettings", "", w->line), "DynamicUpdates", word(w, i + 2));
+    } else {
+        note_command(d, w, i);
+    }
+}
+
+static void take_scope_command(struct dump *d, const struct words *w, unsigned i)
 {
     if (is(w, i + 1, "iprange")) {
         add_range(d, w, i + 2);
@@ -191,13 +230,10 @@ static bool take_scope_command(struct dump *d, const struct words *w, unsigned i
         set(d, range, "EndRange", word(w, i + 3));
     } else if (is(w, i + 1, "reservedip")) {
         add_reserved(d, w, i + 2);
-    } else if (is(w, i + 1, "optionvalue")) {
-        add_value(d, d->scope, w, i + 2);
     } else if (is(w, i + 1, "reservedoptionvalue")) {
         d->reserved = find_from(
             d->reserved, tree_child(d->scope, "Reservations"), "IPAddress", word(w, i + 2));
         add_value(d, d->reserved, w, i + 3);
-        return d->reserved != nullptr;
     } else if (is(w, i + 1, "state")) {
         set(d, d->scope, "State", is(w, i + 2, "1") || is(w, i + 2, "3") ? "Active" : "Inactive");
     } else if (is(w, i + 1, "superscope")) {
@@ -205,13 +241,12 @@ static bool take_scope_command(struct dump *d, const struct words *w, unsigned i
     } else if (is(w, i + 1, "delayoffer")) {
         set(d, d->scope, "Delay", word(w, i + 2));
     } else {
-        return false;
+        take_common_command(d, d->scope, w, i);
     }
-    return true;
 }
 
 /* Scope ADDRESS COMMAND ... */
-static bool take_scope(struct dump *d, const struct words *w, unsigned i)
+static void take_scope(struct dump *d, const struct words *w, unsigned i)
 {
     struct tree *found = find_from(d->scope, d->scopes, "ScopeId", word(w, i + 1));
 
@@ -222,11 +257,11 @@ static bool take_scope(struct dump *d, const struct words *w, unsigned i)
             w->line,
             "the scope %s is not made in the file: the line is skipped",
             word(w, i + 1));
-        return true;
+        return;
     }
     d->reserved = found == d->scope ? d->reserved : nullptr;
     d->scope = found;
-    return take_scope_command(d, w, i + 2);
+    take_scope_command(d, w, i + 2);
 }
 
 /* --- commands of the server --- */
@@ -273,29 +308,25 @@ static void take_filter(struct dump *d, const struct words *w, unsigned i, bool 
     }
 }
 
-static bool take_server_command(struct dump *d, const struct words *w, unsigned i)
+static void take_server_command(struct dump *d, const struct words *w, unsigned i)
 {
     bool is_added = is(w, i, "add");
 
     if (is(w, i, "scope")) {
-        return take_scope(d, w, i);
-    }
-    if (is_added && is(w, i + 1, "scope")) {
+        take_scope(d, w, i);
+    } else if (is_added && is(w, i + 1, "scope")) {
         add_scope(d, w, i + 2);
     } else if (is_added && is(w, i + 1, "class")) {
         add_class(d, w, i + 2);
     } else if (is_added && is(w, i + 1, "optiondef")) {
         add_definition(d, w, i + 2);
-    } else if (is(w, i + 1, "optionvalue")) {
-        add_value(d, d->server, w, i + 2);
     } else if (is(w, i + 1, "filter")) {
         take_filter(d, w, i + 2, is_added);
     } else if (is(w, i + 1, "detectconflictretry")) {
         set(d, d->server, "ConflictDetectionAttempts", word(w, i + 2));
     } else {
-        return false;
+        take_common_command(d, d->server, w, i);
     }
-    return true;
 }
 
 /* Returns the index of the first word after "[netsh] Dhcp Server [NAME] [v4]", or 0 if the line is
@@ -353,8 +384,8 @@ static void take_line(struct dump *d, const struct words *w)
             PLAN_LEFT_OUT,
             w->line,
             "DHCPv6 in a dump of netsh: import what Export-DhcpServer writes instead");
-    } else if (!take_server_command(d, w, i)) {
-        plan_note(d->plan, PLAN_UNRELATED, w->line, "%s %s", word(w, i), word(w, i + 1));
+    } else {
+        take_server_command(d, w, i);
     }
 }
 

@@ -70,15 +70,42 @@ static struct plan_network *network_of(struct windows_import *in, struct tree *n
     return network;
 }
 
-static void take_params(struct windows_import *in, const struct windows_scope *scope)
+static void take_bootp(struct windows_import *in, const struct windows_scope *scope)
 {
     const char *type = tree_text(scope->node, "Type");
+    const char *limit = tree_text(scope->node, "MaxBootpClients");
+
+    if (type == nullptr || strcasecmp(type, "Dhcp") == 0) {
+        return;
+    }
+    if (strcasecmp(type, "Bootp") == 0) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            scope->node->line,
+            "%s got addresses only by BOOTP, and get them by DHCP too here",
+            scope->subject);
+    }
+    if (limit != nullptr && strcmp(limit, "0") == 0) {
+        return;
+    }
+    scope->network->bootp = "dynamic";
+    if (limit != nullptr && strcmp(limit, "4294967295") != 0) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            scope->node->line,
+            "the limit of BOOTP leases for %s: only the size of the pools limits their number here",
+            scope->subject);
+    }
+}
+
+static void take_params(struct windows_import *in, const struct windows_scope *scope)
+{
     const char *delay = tree_text(scope->node, "Delay");
     uint64_t lease = DEFAULT_S;
 
-    if (type != nullptr && strcasecmp(type, "Dhcp") != 0) {
-        scope->network->bootp = "dynamic";
-    }
+    take_bootp(in, scope);
     if (delay != nullptr && strcmp(delay, "0") != 0) {
         plan_note(
             in->plan,
@@ -219,20 +246,22 @@ static void take_classes(struct windows_import *in)
     windows_take_class_options(in, in->server, &server);
 }
 
-/* These elements affect no client, or match our behavior. */
+/* How to report elements that are not imported; see struct plan_unread. */
 static const struct plan_unread unread_keys[] = {
+    { "NapEnable*", "the nodes check no client's health, so all get full access" },
+    /* these affect no client, or match our behavior */
     { "ActivatePolicies", nullptr },
     { "AuditLog", nullptr },
     { "Bindings", nullptr },
+    { "ConflictDetectionAttempts", nullptr },
     { "Data", nullptr }, /* of an unused class */
     { "Database", nullptr },
     { "DefaultValue", nullptr },
     { "Description", nullptr },
-    { "DnsSettings", nullptr },
+    { "DnsSettings", nullptr }, /* dns.c reports what differs */
     { "Leases", nullptr },
-    { "MaxBootpClients", nullptr },
     { "Name", nullptr },
-    { "Nap*", nullptr },
+    { "NapProfile", nullptr },
     { "NpsUnreachableAction", nullptr },
     { "Policies", nullptr }, /* disabled ones */
     { "Statistics", nullptr },
