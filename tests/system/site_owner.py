@@ -77,7 +77,7 @@ class Owner:
     def is_true(self, sender, item, message):
         site, is_firing = self.site, item["state"] == "firing"
         if item["state"] == "event":
-            return not self.is_whole or re.search(r"\d\d:\d\d", message["display_message"]) or \
+            return not self.is_whole or re.search(r"\d\d:\d\d", message["message"]) or \
                 self.n_logged(BESIDE_MAIN) > self.n_beside_main
         if item["kind"] == "no-majority":
             return not site.is_in_touch(sender) if is_firing else site.should_have_quorum(sender)

@@ -424,15 +424,15 @@ def test_programs_and_webhooks_get_the_words_for_people(tmp_path):
         lab.nodes[1].ctl("notify", "test")
         kill_the_first(lab)
 
-        def check(program, member, *titles):
+        def check(program, *titles):
             def received():
                 return (set(program.with_suffix(".titles").read_text().splitlines()),
-                        {json.loads(request.body)[member] for web in webs for request in web.requests})
+                        {json.loads(request.body)["title"] for web in webs for request in web.requests})
 
             assert wait_for(lambda: all(got.issuperset(titles) for got in received()), 2 * PATIENCE_S), received()
 
-        for program, member in (plain, "title"), (named, "display_title"):
-            check(program, member, "lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over")
+        for program in plain, named:  # a node.yaml with host-names still opens
+            check(program, "lab: Test from gw-a", "lab: gw-a is down: node 2 has taken over")
 
 
 def test_a_client_that_the_backup_has_answered_has_the_name_of_its_reservation():

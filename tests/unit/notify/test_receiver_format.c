@@ -127,8 +127,7 @@ TEST(a_webhook_gets_valid_json_for_any_name)
     assert_text(
         format_webhook(&n),
         "{\"cluster\":\"c\",\"node\":2,\"severity\":\"info\",\"title\":\"gw-a\","
-        "\"message\":\"\xef\xbf\xbd\",\"display_title\":\"gw-a\",\"display_message\":"
-        "\"\xef\xbf\xbd\","
+        "\"message\":\"\xef\xbf\xbd\","
         "\"link\":null,\"items\":[{\"kind\":\"new-client\",\"state\":\"event\",\"network\":\"lan\","
         "\"name\":\"\\\"a.b\xef\xbf\xbd \"}]}");
 }

@@ -56,8 +56,6 @@ char *format_webhook(const struct notification *n)
         J_TEXT("severity", notification_severity_name(n->severity)),
         J_TEXT("title", t.title),
         J_TEXT("message", t.text),
-        J_TEXT("display_title", t.title),
-        J_TEXT("display_message", t.text),
         J_TEXT_OR_NULL("link", t.link[0] == '\0' ? nullptr : t.link),
         J_VALUE("items", items)));
 }
