@@ -145,7 +145,7 @@ static int check_level(
     if (h->level < HANDSHAKE_LEVEL_MIN) {
         return refuse(
             refusal,
-            "node %u runs a version before 0.9.0: install the version that node %u runs",
+            "node %u runs a version before 0.10.0: install the version that node %u runs",
             h->node,
             self->node);
     }

@@ -42,9 +42,9 @@ struct handshake_known {
     uint64_t live_incarnation, live_boot_id; /* those of that connection */
 };
 
-/* The level in the Hello of 0.9.0, the oldest version that works in one cluster with this one. A
+/* The level in the Hello of 0.10.0, the oldest version that works in one cluster with this one. A
  * Hello has the highest level of its program, whatever the level of its cluster. */
-constexpr int HANDSHAKE_LEVEL_MIN = 10;
+constexpr int HANDSHAKE_LEVEL_MIN = 11;
 
 enum handshake_outcome {
     HANDSHAKE_REFUSED = 1,   /* with a reason for the peer and for the log */

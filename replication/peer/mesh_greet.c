@@ -226,13 +226,6 @@ static void receive_hello(struct mesh *m, struct connection *c, const struct pee
     int r = check_hello(m, c, l, h, reason);
 
     c->lacks_settings = r != 0 && h->cluster_id == 0;
-    if (r == HANDSHAKE_FENCED && !c->is_dialler && h->level == HANDSHAKE_LEVEL_MIN) {
-        /* Version 0.9.0 compares rival clusters differently. So that all nodes agree, such a peer
-         * gets our Hello and decides for both. Its Refusal brings the verdict. */
-        c->node = h->node;
-        send_hello(m, c, h->node);
-        return;
-    }
     if (r == HANDSHAKE_FENCED) {
         refuse_by_fence(m, c, h, reason);
         return;
@@ -290,11 +283,6 @@ void mesh_greeting(struct mesh *m, struct connection *c, const struct peer_messa
     }
     if (message->kind == PEER_REFUSAL && c->is_dialler) {
         mesh_refused(m, mesh_link(m, c->node), c, &message->refusal);
-    } else if (message->kind == PEER_REFUSAL && c->node != 0) { /* the verdict of 0.9.0 */
-        report_fenced(
-            m,
-            (struct rival){ c->node, message->refusal.cluster_id },
-            fence_read_refusal(&message->refusal));
     } else {
         m->counters.refused_garbage++;
     }

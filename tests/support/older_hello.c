@@ -1,8 +1,8 @@
 #include "replication/peer/handshake.h"
 
 /*
- * The program of support/older.h greets its peers as 0.9.0 does, whatever it can apply. So it
- * stands for that version in a cluster whose earlier upgrades were never finished (ld --wrap).
+ * The program of support/older.h greets its peers as the last release does, whatever it can apply.
+ * So it stands for that one in a cluster whose earlier upgrades were never finished (ld --wrap).
  */
 
 void __real_fence_fill_hello(const struct fence *f, struct peer_hello *hello);

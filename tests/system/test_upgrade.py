@@ -129,7 +129,7 @@ def test_an_older_program_is_not_let_in_until_it_is_a_newer_one(lab):
     fourth = start_joining(lab, 4)
     lab.leasehold = newer
     add(lab, 1, 4)
-    assert wait_for(lambda: "node 4 runs a version that can apply 10 at most: install" in fourth.log_text()), \
+    assert wait_for(lambda: "node 4 runs a version that can apply 11 at most: install" in fourth.log_text()), \
         fourth.log_text()[-2000:]
     assert not fourth.is_ready()
     fourth.stop()

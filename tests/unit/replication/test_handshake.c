@@ -78,22 +78,22 @@ TEST(another_cluster_of_the_same_name_is_refused)
 
 TEST(a_node_that_cannot_apply_the_level_in_force_is_refused_and_told_what_to_install)
 {
-    self.level = 11;
-    hello.level = 12;
+    self.level = 12;
+    hello.level = 13;
     assert_accepted();
-    hello.level = 10;
+    hello.level = 11;
     assert_refused(
-        "at feature level 11, and node 2 runs a version that can apply 10 at most: install");
+        "at feature level 12, and node 2 runs a version that can apply 11 at most: install");
 }
 
-TEST(a_version_before_0_9_is_refused_at_any_level_but_is_fenced_first)
+TEST(a_version_before_0_10_is_refused_at_any_level_but_is_fenced_first)
 {
     char refusal[PEER_REFUSAL_MAX] = "";
 
     self.level = 2;
     assert_accepted();
-    hello.level = 9;
-    assert_refused("node 2 runs a version before 0.9.0: install the version that node 1 runs");
+    hello.level = 10;
+    assert_refused("node 2 runs a version before 0.10.0: install the version that node 1 runs");
     self.fence =
         (struct fence){ .cluster_id = 78, .n_replaced = 1, .replaced = { { 77, 1, 0, 0 } } };
     self.cluster_id = 78;
