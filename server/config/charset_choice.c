@@ -10,7 +10,7 @@
 
 /* The static program must know each of these; see cmake/code-pages. The pages show the first four
  * at once. */
-static const struct {
+static const struct encoding {
     const char *name, *label;
 } charsets[] = {
     { "windows-1252", "Western European"    },
@@ -29,6 +29,11 @@ static const struct {
     { "cp850",        "Western (DOS)"       },
     { "cp866",        "Cyrillic (DOS)"      },
     { "koi8-r",       "Cyrillic (KOI8-R)"   },
+};
+
+static const struct encoding wide_charsets[] = {
+    { "utf-16le", "UTF-16 (Windows)"    },
+    { "utf-16be", "UTF-16 (big-endian)" },
 };
 
 static_assert(
@@ -71,6 +76,58 @@ void charset_sample_add(struct charset_sample *sample, struct bytes text)
     }
 }
 
+/* Returns whether @text is a text in @charset, which has no NUL. The caller frees *@ret_text in
+ * either case. */
+static bool reads_as(const char *charset, struct bytes text, uint8_t **ret_text, size_t *ret_n)
+{
+    return recode_to_utf8(charset, text, ret_text, ret_n) == 0 &&
+           memchr(*ret_text, '\0', *ret_n) == nullptr;
+}
+
+/* Returns the bits of struct charset_sample for @text. Every format has ASCII near its start, to
+ * which UTF-16 adds a NUL. */
+static unsigned wide_charsets_of(struct bytes text)
+{
+    const struct bytes start = bytes_slice(text, 0, CHARSET_SAMPLE_MAX);
+    const bool has_nul = start.n > 0 && memchr(start.at, '\0', start.n) != nullptr;
+    unsigned wide = 0;
+
+    for (unsigned i = 0; has_nul && i < ARRAY_LENGTH(wide_charsets); i++) {
+        AUTO_FREE uint8_t *decoded = nullptr;
+        size_t n = 0;
+
+        wide |= (unsigned)reads_as(wide_charsets[i].name, text, &decoded, &n) << i;
+    }
+    return wide;
+}
+
+bool charset_decode_wide(
+    const char *charset, uint8_t **text, size_t *n, struct charset_sample *ret_sample)
+{
+    const struct bytes raw = bytes_of(*text, *n);
+    const unsigned wide = wide_charsets_of(raw);
+    AUTO_FREE uint8_t *decoded = nullptr;
+    size_t n_decoded = 0;
+
+    if (wide == 0) {
+        return true;
+    }
+
+    /* The sample ends with a NUL's character, so that it does not cut a surrogate pair. */
+    const struct bytes start = bytes_slice(raw, 0, CHARSET_SAMPLE_MAX);
+    const uint8_t *last = memrchr(start.at, '\0', start.n);
+
+    *ret_sample = (struct charset_sample){ .n = ((size_t)(last - start.at) | 1) + 1, .wide = wide };
+    memcpy(ret_sample->text, start.at, ret_sample->n);
+    if (charset == nullptr || !reads_as(charset, raw, &decoded, &n_decoded)) {
+        return false;
+    }
+    free(*text);
+    *text = TAKE(decoded);
+    *n = n_decoded;
+    return true;
+}
+
 /* Returns false if @sample is invalid in the encoding of @c. */
 static bool write_sample(const struct charset_sample *sample, struct charset_candidate *c)
 {
@@ -95,11 +152,15 @@ unsigned charset_choice_list(
     const char *failed,
     struct charset_candidate ret_list[CHARSET_CANDIDATES_MAX])
 {
+    const bool is_wide = sample->wide != 0;
+    const struct encoding *all = is_wide ? wide_charsets : charsets;
+    const unsigned n_all = is_wide ? ARRAY_LENGTH(wide_charsets) : ARRAY_LENGTH(charsets);
     unsigned n = 0;
 
-    for (unsigned i = 0; sample->n > 0 && i < ARRAY_LENGTH(charsets); i++) {
-        ret_list[n] = (struct charset_candidate){ charsets[i].name, charsets[i].label, "" };
-        n += (failed == nullptr || strcasecmp(charsets[i].name, failed) != 0) &&
+    for (unsigned i = 0; sample->n > 0 && i < n_all; i++) {
+        ret_list[n] = (struct charset_candidate){ all[i].name, all[i].label, "" };
+        n += (!is_wide || (sample->wide >> i & 1) != 0) &&
+             (failed == nullptr || strcasecmp(all[i].name, failed) != 0) &&
              write_sample(sample, &ret_list[n]);
     }
     return n;

@@ -95,33 +95,16 @@ struct bytes config_without_bom(struct bytes text)
                : text;
 }
 
-/* Detects UTF-16 by its byte order mark or by the first character, which is ASCII in every format
- * read here. Returns the name of the encoding, or nullptr. */
-static const char *wide_encoding(const uint8_t *text, size_t n)
+static bool has_utf16_mark(const uint8_t *text, size_t n)
 {
-    static const struct {
-        uint8_t first, second;
-        const char *name;
-    } marks[] = {
-        { 0xff, 0xfe, "UTF-16" },
-        { 0xfe, 0xff, "UTF-16" },
-    };
-
-    for (unsigned i = 0; n >= 2 && i < ARRAY_LENGTH(marks); i++) {
-        if (text[0] == marks[i].first && text[1] == marks[i].second) {
-            return marks[i].name;
-        }
-    }
-    if (n < 2 || (text[0] == 0) == (text[1] == 0)) {
-        return nullptr;
-    }
-    return text[0] == 0 ? "UTF-16BE" : "UTF-16LE";
+    return n >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0);
 }
 
-/* Converts CR line ends, as old editors write them, if the text has no LF. */
+/* Converts CR line ends, as old editors write them, if the text has no LF. With a NUL it may be
+ * UTF-16, in which that byte can be half of a letter. */
 static void end_lines(uint8_t *text, size_t n)
 {
-    if (memchr(text, '\n', n) != nullptr) {
+    if (memchr(text, '\n', n) != nullptr || memchr(text, '\0', n) != nullptr) {
         return;
     }
     for (size_t i = 0; i < n; i++) {
@@ -131,9 +114,9 @@ static void end_lines(uint8_t *text, size_t n)
 
 int config_decode_text(uint8_t **text, size_t *n)
 {
-    const char *encoding = wide_encoding(*text, *n);
     uint8_t *wide = *text;
-    const int r = encoding == nullptr ? 0 : recode_to_utf8(encoding, bytes_of(wide, *n), text, n);
+    const int r =
+        has_utf16_mark(wide, *n) ? recode_to_utf8("UTF-16", bytes_of(wide, *n), text, n) : 0;
 
     if (*text != wide) {
         free(wide);

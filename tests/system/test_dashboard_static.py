@@ -279,9 +279,11 @@ def test_a_file_without_anything_new_or_readable_says_so(lab, page):
         page.until(lambda: words in page.driver.execute_script("return document.querySelector('.refusal').innerText"))
         page.looks_right("import-file")
         page.keys(Keys.ESCAPE)
-    choose(lab, page, lab.node.ctl("reservation", "export", "--format", "csv").encode("utf-16"))
-    page.sees("Nothing to import", "2 are unchanged")
-    page.keys(Keys.ESCAPE)
+    export = lab.node.ctl("reservation", "export", "--format", "csv").removeprefix("\ufeff")
+    for data, *charset in (export.encode("utf-16"),), (export.encode("utf-16-le"), "utf-16le"):
+        choose(lab, page, data, *charset)
+        page.sees("Nothing to import", "2 are unchanged")
+        page.keys(Keys.ESCAPE)
 
 
 def test_a_large_file_is_imported_whole(lab, page):

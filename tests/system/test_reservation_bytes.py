@@ -192,6 +192,18 @@ def test_the_api_reads_a_spreadsheet_in_the_encodings_of_windows(node, encoding)
     assert len(answer["notes"]) == 2 and stored(node) == []
 
 
+def test_utf_16_without_a_mark_is_offered(node, tmp_path):
+    path, route = tmp_path / "wide.csv", "/v1/reservations:import?dry-run=yes"
+    path.write_bytes("mac,ip,comment\r\n02:00:00:00:00:01,10.9.0.1,Иван\r\n".encode("utf-16-le"))
+    offered = json.loads(ask_for_text(node, "POST", route, path.read_bytes(), csv_in("windows-1251"))[2])["charsets"]
+    assert [choice["value"] for choice in offered] == ["utf-16le", "utf-16be"] and "Иван" in offered[0]["sample"]
+    answer = json.loads(ask_for_text(node, "POST", route, path.read_bytes(), csv_in("utf-16le"))[2])
+    assert answer["results"][0]["reservation"]["comment"] == "Иван"
+    code, _, err = ctl(node, "reservation", "import", str(path), "--dry-run")
+    assert code == 1 and "--charset utf-16le" in err
+    assert ctl(node, "reservation", "import", str(path), "--dry-run", "--charset", "utf-16le")[0] == 0
+
+
 def test_every_bad_row_is_named_and_nothing_is_imported(node, tmp_path):
     path = tmp_path / "some.csv"
     path.write_bytes("ip,mac,comment\n10.9.0.1,02:00:00:00:00:01,Иван\n10.9.0.1,02:00:00:00:00:02\n"

@@ -173,11 +173,24 @@ def test_a_russian_comment_is_the_same_in_every_encoding(page, tmp_path):
     export = ROUTERS["a.rsc"] + STATIC.format(' comment="Принтер 2"')
     escaped = export.replace("Принтер", "".join(f"\\{byte:02X}" for byte in "Принтер".encode("cp1251")))
     for content, charset in ((export, ""), (export.encode("utf-16"), ""), (export.encode("koi8-r"), "koi8-r"),
-                             (escaped, "windows-1251")):
+                             (escaped, "windows-1251"), (export.encode("utf-16-be"), "utf-16be")):
         files = {"a.rsc": content}
         settings = convert(tmp_path, "rsc", files, *(["--charset", charset] if charset else []))[0]
         assert "Принтер 2" in settings
         assert page.step("review", files=uploads(files), charset=charset)["settings"] == settings
+
+
+def test_the_page_asks_for_utf_16_without_a_mark(page):
+    def asked(files, **charset):
+        return {q["id"]: q for q in page.step("review", files=uploads(files), partial=True, **charset)["questions"]}
+
+    files = {"a.rsc": ROUTERS["a.rsc"].encode("utf-16-le")}
+    first = asked(files)["charset"]["choices"][0]
+    assert first["value"] == "utf-16le" and ROUTERS["a.rsc"].startswith(first["sample"])
+    assert asked(files, charset="utf-16le")["charset"]["answer"] == "utf-16le"
+    files["b.rsc"] = STATIC.format(' comment="Принтер"').encode("cp1251")
+    assert "windows-1251" in [choice["value"] for choice in asked(files, charset="utf-16le")["charset"]["choices"]]
+    assert "save it again as UTF-8" in str(asked(files, charset="windows-1251"))
 
 
 def test_the_letters_of_the_files_suggest_a_code_page(page):

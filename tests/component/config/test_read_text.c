@@ -44,8 +44,6 @@ TEST(a_text_is_the_same_with_a_mark_and_in_utf_16)
         FILE_OF(
             "\xfe\xff\0"
             "a\0 \0\xe9\0\n"),
-        FILE_OF("a\0 \0\xe9\0\n\0"),
-        FILE_OF("\0a\0 \0\xe9\0\n"),
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {

@@ -1,3 +1,4 @@
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/own.h"
@@ -56,6 +57,39 @@ TEST(utf_8_and_an_encoding_that_cannot_be_are_not_offered)
     assert_null(shown_as("windows-1252", "\x81"));
     assert_non_null(shown_as("cp866", "\x81"));
     assert_null(shown_as("koi8-r", "\x81")); /* it has failed on another text */
+}
+
+/* Returns the number of encodings that are offered for @raw, after @charset has been tried. */
+static unsigned offered_after(const char *charset, struct bytes raw, const char *expected)
+{
+    struct charset_candidate list[CHARSET_CANDIDATES_MAX];
+    struct charset_sample sample = {};
+    AUTO_FREE uint8_t *text = malloc(raw.n);
+    size_t n = raw.n;
+
+    assert_non_null(text);
+    memcpy(text, raw.at, n);
+    if (charset_decode_wide(charset, &text, &n, &sample)) {
+        assert_true(bytes_equal(bytes_of(text, n), expected ? bytes_of_text(expected) : raw));
+        return 0;
+    }
+
+    const unsigned n_offered = charset_choice_list(&sample, charset, list);
+
+    assert_string_equal(list[0].sample, expected);
+    return n_offered;
+}
+
+TEST(utf_16_without_a_mark_is_offered_and_never_guessed)
+{
+    const struct bytes little = bytes_of("\x17\x04;\0", 4);
+
+    assert_int_equal(offered_after(nullptr, little, "З;"), 2);
+    assert_int_equal(offered_after("windows-1251", little, "З;"), 2);
+    assert_int_equal(offered_after("UTF-16LE", little, "З;"), 0);
+    assert_int_equal(offered_after(nullptr, bytes_of("\0a\0\xdf", 4), "aß"), 1);
+    assert_int_equal(offered_after("utf-16le", bytes_of("ab", 2), nullptr), 0);
+    assert_int_equal(offered_after(nullptr, bytes_of("PK\3\4\x14\0\0\0", 8), nullptr), 0);
 }
 
 TEST(a_long_word_is_cut_between_its_letters)

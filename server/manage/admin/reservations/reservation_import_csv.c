@@ -428,25 +428,33 @@ static const char *charset_of(const char *type, char out[CHARSET_MAX])
     return out;
 }
 
-/* Refuses @text with the question for its encoding. @failed is the one that was named, or
+/* Refuses the file with the question for its encoding. @failed is the one that was named, or
  * nullptr. */
-static bool ask_for_charset(struct reservation_reading *in, struct bytes text, const char *failed)
+static bool ask_for_charset(
+    struct reservation_reading *in, const struct charset_sample *sample, const char *failed)
 {
-    struct charset_sample sample = {};
-
-    charset_sample_add(&sample, text);
     return refuse_file(
         in,
         json_sprintf(
             "the file is not in %s; name its encoding, as in Content-Type: text/csv; "
-            "charset=windows-1252",
-            failed == nullptr ? "UTF-8" : failed),
-        JSON_OBJ(J_VALUE("charsets", charset_choices_json(&sample, failed))));
+            "charset=%s",
+            failed == nullptr ? "UTF-8" : failed,
+            sample->wide != 0 ? "utf-16le" : "windows-1252"),
+        JSON_OBJ(J_VALUE("charsets", charset_choices_json(sample, failed))));
 }
 
-/* Reads @text as UTF-8, or else as @charset, which may be nullptr. */
-static bool read_text(struct reservation_reading *in, struct bytes text, const char *charset)
+/* Reads the malloc()ed *@file as UTF-8, or else as @charset, which may be nullptr. */
+static bool read_text(
+    struct reservation_reading *in, uint8_t **file, size_t size, const char *charset)
 {
+    struct charset_sample sample = {};
+
+    if (!charset_decode_wide(charset, file, &size, &sample)) {
+        return ask_for_charset(in, &sample, charset);
+    }
+
+    const struct bytes text = bytes_of(*file, size);
+
     /* The table's reader refuses a file that is no text. */
     if (utf8_is_valid(text) || memchr(text.at, '\0', text.n) != nullptr) {
         return read_table(in, text);
@@ -461,7 +469,11 @@ static bool read_text(struct reservation_reading *in, struct bytes text, const c
     if (r == EINVAL) {
         return refuse_file(in, json_sprintf("there is no charset %s", charset), nullptr);
     }
-    return r == EILSEQ ? ask_for_charset(in, text, charset) : is_read;
+    if (r != EILSEQ) {
+        return is_read;
+    }
+    charset_sample_add(&sample, text);
+    return ask_for_charset(in, &sample, charset);
 }
 
 bool reservation_import_read_csv(struct reservation_reading *in, const char *type)
@@ -476,7 +488,7 @@ bool reservation_import_read_csv(struct reservation_reading *in, const char *typ
         r = config_decode_text(&text, &n);
     }
 
-    const bool is_read = r == 0 && read_text(in, bytes_of(text, n), charset_of(type, charset));
+    const bool is_read = r == 0 && read_text(in, &text, n, charset_of(type, charset));
 
     if (r > 0) {
         (void)refuse_file(

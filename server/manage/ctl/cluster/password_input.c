@@ -1,5 +1,6 @@
 #include "server/manage/ctl/cluster/password_input.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -48,6 +49,10 @@ char *password_input_read(const char *path)
     size_t n = 0;
     int r = config_read_text(path, API_CHANGE_MAX, &text, &n);
 
+    if (r == 0 && memchr(text, '\0', n) != nullptr) { /* only its beginning would count */
+        free(text);
+        r = EILSEQ;
+    }
     if (r != 0) {
         const char *name = strcmp(path, "-") == 0 ? "standard input" : path;
 

@@ -99,6 +99,25 @@ int import_ask_charset(
     return CTL_DONE;
 }
 
+int import_ask_wide(
+    const struct ctl_line *line, const char *name, const char **charset, uint8_t **text, size_t *n)
+{
+    struct charset_sample sample = {};
+    const char *chosen = *charset;
+
+    while (!charset_decode_wide(chosen, text, n, &sample)) {
+        const int exit = import_ask_charset(line, name, &sample, &chosen);
+
+        if (exit != CTL_DONE) {
+            return exit;
+        }
+    }
+    if (sample.wide != 0 && chosen == *charset) {
+        *charset = nullptr;
+    }
+    return CTL_DONE;
+}
+
 int import_ask_router_charset(const struct ctl_line *line, struct rsc_charset *charset)
 {
     struct charset_candidate list[CHARSET_CANDIDATES_MAX];

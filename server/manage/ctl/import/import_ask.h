@@ -19,6 +19,12 @@ constexpr int IMPORT_COLUMNS_MAX = 1024;
     const struct charset_sample *sample,
     const char **charset);
 
+/* Converts the malloc()ed *@text of the file @name if it is UTF-16 without a byte order mark. It
+ * asks unless *@charset fits, and clears one that does, because no byte of other text is meant by
+ * it. Returns the exit code. */
+[[nodiscard]] int import_ask_wide(
+    const struct ctl_line *line, const char *name, const char **charset, uint8_t **text, size_t *n);
+
 /* For the way back: asks for the router's encoding if a script has left samples in @charset, which
  * is then ready for writing the script again. */
 [[nodiscard]] int import_ask_router_charset(

@@ -310,6 +310,9 @@ static int read_plan(
                         : CTL_DONE;
 
     if (exit == CTL_DONE) {
+        exit = import_ask_wide(line, path, &options.charset, &text, &n);
+    }
+    if (exit == CTL_DONE) {
         exit = make_plan(line, format, bytes_of(text, n), options, ret_plan);
     }
     if (exit == CTL_DONE && is_kea && older->n == 0) {

@@ -25,12 +25,43 @@ static bool is_kea_leases(const struct import_file *file)
     return file->kind->type == RECOGNISED_LEASES && strcmp(file->kind->format, "kea") == 0;
 }
 
+/* How the files of a set that are UTF-16 without a byte order mark get their encoding. */
+struct wide_files {
+    const struct ctl_line *asked; /* nullptr: the set-up page asks, by @sample */
+    const char *charset;          /* as it was given */
+    bool is_used;                 /* so that is not the encoding of other text */
+    struct charset_sample sample;
+};
+
+static int decode_wide(
+    struct import_set *set, struct import_file *file, struct wide_files *wide, size_t *n)
+{
+    struct charset_sample sample = {};
+    const char *charset = wide->charset;
+    const bool fits = charset_decode_wide(charset, &file->buffers[0], n, &sample);
+
+    wide->is_used |= fits && sample.wide != 0;
+    if (wide->asked != nullptr) {
+        return import_ask_wide(wide->asked, file->name, &charset, &file->buffers[0], n);
+    }
+    if (!fits && charset != nullptr) { /* the page has one answer for all files */
+        import_refuse(set, file, 0, "it is not in %s; save it again as UTF-8", charset);
+    } else if (sample.wide != 0) {
+        wide->sample = sample;
+    }
+    return CTL_DONE;
+}
+
 /* Refuses the file if it cannot be read. */
-static int read_file(struct import_set *set, struct import_file *file)
+static int read_file(struct import_set *set, struct import_file *file, struct wide_files *wide)
 {
     size_t n = 0;
     const int r = config_read_text(file->name, PLAN_LEASES_TEXT_MAX, &file->buffers[0], &n);
+    const int exit = r == 0 ? decode_wide(set, file, wide, &n) : CTL_DONE;
 
+    if (exit != CTL_DONE) {
+        return exit;
+    }
     if (r == 0) {
         file->text = bytes_of(file->buffers[0], n);
     } else {
@@ -179,6 +210,7 @@ static int read_all(
     const struct ctl_line *line,
     bool is_for_cluster,
     struct import_set *set,
+    struct wide_files *wide,
     bool map_used[CTL_WHERE_MAX],
     struct import_options *ret_options)
 {
@@ -192,12 +224,14 @@ static int read_all(
     if (exit != CTL_DONE) {
         return exit;
     }
+    wide->charset = ret_options->charset;
     for (unsigned i = 0; i < set->n; i++) {
-        exit = read_file(set, &set->at[i]);
+        exit = read_file(set, &set->at[i], wide);
         if (exit != CTL_DONE) {
             return exit;
         }
     }
+    ret_options->charset = wide->is_used ? nullptr : wide->charset;
     return CTL_DONE;
 }
 
@@ -206,7 +240,8 @@ int import_set_read(const struct import_set_source *source, struct import_set *s
     const struct ctl_line line = { .values[CTL_OPTION_CHARSET] = *source->charset };
     bool map_used[CTL_WHERE_MAX];
     struct import_options options;
-    int exit = read_all(&line, true, set, map_used, &options);
+    struct wide_files wide = { .asked = source->asked };
+    int exit = read_all(&line, true, set, &wide, map_used, &options);
 
     if (exit != CTL_DONE) {
         return exit;
@@ -214,9 +249,13 @@ int import_set_read(const struct import_set_source *source, struct import_set *s
     options.own_subnets = source->own_subnets;
     options.n_own_subnets = source->n_own_subnets;
     exit = import_all(source->asked, set, nullptr, &options);
-    *source->charset = options.charset;
+    *source->charset = options.charset != nullptr ? options.charset : wide.charset;
     if (exit != CTL_DONE) {
         return exit;
+    }
+    if (wide.sample.n > 0 && (!wide.is_used || set->sample.n == 0)) {
+        set->sample = wide.sample;
+        set->lacks_charset = !wide.is_used;
     }
     for (unsigned i = 0; i < set->n && !set->lacks_charset; i++) {
         struct import_file *file = &set->at[i];
@@ -283,7 +322,8 @@ int import_set_convert(
     bool map_used[CTL_WHERE_MAX];
     char keys_file[PATH_MAX];
     struct import_options options;
-    int exit = read_all(line, is_for_cluster, set, map_used, &options);
+    struct wide_files wide = { .asked = line };
+    int exit = read_all(line, is_for_cluster, set, &wide, map_used, &options);
 
     if (exit != CTL_DONE) {
         return exit;

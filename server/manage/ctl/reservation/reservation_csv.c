@@ -304,7 +304,11 @@ int ctl_reservation_import_csv(const struct ctl_line *line)
     int exit =
         r != 0   ? ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, API_RESERVATIONS_MAX))
         : n == 0 ? ctl_fail(CTL_REFUSED, "%s: the file is empty", path)
-                 : ask_and_import(line, path, bytes_of(text, n));
+                 : import_ask_wide(line, path, &charset, &text, &n);
+
+    if (exit == CTL_DONE) {
+        exit = ask_and_import(line, path, bytes_of(text, n));
+    }
 
     free(text);
     return exit;
