@@ -260,20 +260,13 @@ static json_t *of_tls(const struct field *f)
             of_schema(f->detail))));
 }
 
-/* Keeps `items` at the top level as in released versions, for programs that find the keys of a link
- * there. */
 static json_t *of_links(const struct field *f)
 {
-    json_t *links = of_list(f);
-
-    (void)json_object_del(links, "type");
-    (void)json_object_set_new(
-        links,
+    return JSON_OBJ(J_VALUE(
         "anyOf",
         JSON_ARRAY(
             JSON_OBJ(J_VALUE("enum", JSON_ARRAY(json_string("auto"), json_string("none")))),
-            JSON_OBJ(J_TEXT("type", "array"))));
-    return links;
+            of_list(f))));
 }
 
 static json_t *of_definitions(const struct field *)
