@@ -52,9 +52,9 @@ block remove --address 192.168.77.198
 settings apply {folder}/changed.yaml --comment 'one more excluded'
 settings rollback 1
 settings apply {folder}/changed.yaml --comment 'an outdated file' --force
-token add desk --role operate --cluster --for 90d
-token add router --role prefix --cluster
-token add hall --role operate --cluster --networks lan
+token add desk --role operate --for 90d
+token add router --role prefix
+token add hall --role operate --networks lan
 prefix set isp 2001:db8:a000::/56 --valid 300d --preferred 200d
 notify add desk webhook=http://127.0.0.1:9/desk
 node add 4 10.77.0.4:6767 --standby

@@ -36,8 +36,8 @@ CHANGES = [
     ("node resume 3", "node-resumed", "resumed node 3."),
     ("node add 4 10.77.0.4:6767 --standby", "node-added", "added node 4 at 10.77.0.4:6767 as a stand-by."),
     ("node remove 4", "node-removed", "removed node 4, a stand-by at 10.77.0.4:6767."),
-    ("token add desk --role read --cluster", "token-added", "added the token desk, with the role read."),
-    ("token remove desk --cluster", "token-removed", "removed the token desk, which had the role read."),
+    ("token add desk --role read", "token-added", "added the token desk, with the role read."),
+    ("token remove desk", "token-removed", "removed the token desk, which had the role read."),
     ("settings apply {folder}/longer.yaml --comment longer", "settings-changed", 'applied version 2 of the settings: "longer".'),
     ("node transfer {follower}", "leader-chosen", "made node {follower} coordinate the nodes."),
 ]

@@ -137,7 +137,7 @@ def test_a_restore_that_is_cut_off_can_be_repeated():
     with Office() as office:
         node = found(office)
         address = lease(office, "laptop")
-        node.sh(f"leasehold token add router --role prefix --cluster; echo {PASSPHRASE} | {ADVICE};"
+        node.sh(f"leasehold token add router --role prefix; echo {PASSPHRASE} | {ADVICE};"
                 f"leasehold snapshot save backup; {STOP}; {WIPE}")
         restore = "leasehold snapshot restore backup --force"
         assert "does not open" in refused(node, f"echo {PASSWORD} | {restore} --passphrase-file -")

@@ -92,7 +92,9 @@ def test_a_token_is_the_clusters_unless_a_file_is_named(office):
     node.sh(f"leasehold token add desk --role admin; leasehold token add old --role admin --tokens {HOME}/tokens")
     assert wait_for(lambda: "desk" in other.sh("leasehold token list") and "desk" in other.sh("leasehold events --audit"))
     assert f"token list --tokens {HOME}/tokens" in node.sh("leasehold token list 2>&1")
-    node.sh("leasehold token remove desk; leasehold token remove old")
+    advice = f"leasehold token remove old --tokens {HOME}/tokens"
+    assert advice in node.sh("! leasehold token remove old 2>&1")
+    node.sh(f"leasehold token remove desk; {advice}")
     assert not re.search(r"^(desk|old) ", node.sh(f"leasehold token list; leasehold token list --tokens {HOME}/tokens"), re.M)
 
 

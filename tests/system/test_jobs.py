@@ -94,7 +94,7 @@ def test_two_of_three_nodes_die_and_one_returns():
     with Office() as office:
         first = three_nodes(office)
         second, third, desk = office.machines[2], office.machines[3], host(office, 50)
-        tokens = {role: first.sh(f"leasehold token add {role} --role {role} --cluster").strip()
+        tokens = {role: first.sh(f"leasehold token add {role} --role {role}").strip()
                   for role in ("read", "operate", "admin")}
         node = types.SimpleNamespace(url="https://192.168.1.2:8443/", tokens=tokens)
         client = RawClient(office.lab, office.lab.add_client("desk", "02:00:00:00:aa:04"))

@@ -11,7 +11,7 @@ def test_a_witness_is_added_and_replaced():
         first, second, witness, desk = (host(office, n) for n in (1, 2, 3, 50))
         first.sh("leasehold setup")
         join(second, first)
-        tokens = {role: first.sh(f"leasehold token add {role} --role {role} --cluster").strip() for role in ("operate", "admin")}
+        tokens = {role: first.sh(f"leasehold token add {role} --role {role}").strip() for role in ("operate", "admin")}
         node = types.SimpleNamespace(url="https://192.168.1.2:8443/", tokens=tokens)
         with Browser(desk.namespace, desk.folder) as browser:
             browser.enter(node, "operate", "cluster")

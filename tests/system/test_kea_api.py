@@ -400,7 +400,7 @@ def start_as_init_says(lab):
         node.api = ", https: {%s}" % ", ".join(section.replace(etc, f"{pki}/node-{node.number}").strip().split("\n"))
     with open(f"{pki}/node-1/network.yaml") as f:
         lab.start(f.read())
-    return pki, lab.nodes[1].ctl("token", "add", "netbox", "--role", "operate", "--cluster").strip()
+    return pki, lab.nodes[1].ctl("token", "add", "netbox", "--role", "operate").strip()
 
 
 def addresses_in(certificate):

@@ -38,7 +38,7 @@ def lab():
         made.router.advertise("fd5a:1::/64", HEARD)
         made.start(SETTINGS)
         add_tokens(made.node)
-        made.token = made.node.ctl("token", "add", "router", "--role", "prefix", "--cluster").strip()
+        made.token = made.node.ctl("token", "add", "router", "--role", "prefix").strip()
         yield made
         no_crash(made)
 

@@ -56,7 +56,7 @@ def lab():
             lease(DESK4, DESK, hostname="desk"), lease(FAR4, FAR, hostname="far-pc"),
             lease("192.168.77.112", ROAMER), lease("10.9.0.112", ROAMER)]
         assert ask_for_text(made.node, "POST", "/v1/leases:import", json.dumps({"leases": leases}))[0] == 200
-        made.limited = made.node.ctl("token", "add", "far", "--role", "operate", "--networks", "far", "--cluster").strip()
+        made.limited = made.node.ctl("token", "add", "far", "--role", "operate", "--networks", "far").strip()
         assert equal_rows(made)
         yield made
         no_crash(made)

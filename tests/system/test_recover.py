@@ -52,7 +52,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
         clients = [NamedClient(lab, namespace, f"pc{i}") for i in range(8)] + [NamedClient(lab, namespace, mac=PRINTER)]
         addresses = [client.get().yiaddr for client in clients]
-        survivor.ctl("token", "add", "grafana", "--role", "read", "--cluster")
+        survivor.ctl("token", "add", "grafana", "--role", "read")
         survivor.kill()
         renewing, quiet = host_with_lease(lab, "renewing", 1), host_with_lease(lab, "quiet", 2)
         lab.kill(*others)
@@ -69,7 +69,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         assert survivor.is_ready() and len(kept(survivor)) == 1
         assert wait_for(lambda: bound(survivor) == set(addresses))
         assert wait_for(lambda: raised(survivor) == [("node-not-rejoined", 2), ("node-not-rejoined", 3)]), raised(survivor)
-        assert "grafana" in survivor.ctl("token", "list", "--cluster")
+        assert "grafana" in survivor.ctl("token", "list")
         assert wait_for(lambda: "cluster-recovered" in survivor.ctl("events", "--json"))
         assert json.loads(survivor.ctl("events", "--audit", "--json"))[-1]["text"].startswith(
             "root requested the recovery from node 1, at 2")

@@ -21,7 +21,7 @@ def test_a_cluster_is_made_anew_of_one_node_that_is_left(tmp_path):
     file = str(tmp_path / "last")
     with offline_ca_lab() as lab:
         lab.start(network())
-        lab.nodes[3].ctl("token", "add", "desk", "--role", "read", "--cluster")
+        lab.nodes[3].ctl("token", "add", "desk", "--role", "read")
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
         clients = [RawClient(lab, namespace) for _ in range(10)]
         for client in clients[:-1]:
@@ -43,7 +43,7 @@ def test_a_cluster_is_made_anew_of_one_node_that_is_left(tmp_path):
         for node in lab.nodes.values():
             assert wait_for(node.is_ready, 20), node.log_text()[-2000:]
         assert equal_rows(lab)
-        assert "desk" not in last.ctl("token", "list", "--cluster")  # no backup has tokens
+        assert "desk" not in last.ctl("token", "list")  # no backup has tokens
         held = {row[0] for row in rows(last)}
         assert len(held) >= len(clients) - 1  # the last ACK may have been stored by the other two
         for client in clients:

@@ -120,7 +120,7 @@ def test_the_command_replaces_one_node_and_then_the_other(office):
 def test_the_button_goes_on_after_the_sign_in(office):
     first, second = pair(office)
     desk = host(office, 50)
-    tokens = {role: first.sh(f"leasehold token add {role} --role {role} --cluster").strip() for role in ("operate", "admin")}
+    tokens = {role: first.sh(f"leasehold token add {role} --role {role}").strip() for role in ("operate", "admin")}
     node = types.SimpleNamespace(url="https://192.168.1.2:8443/", tokens=tokens)
     guest = loan_after_death(office, second, first)
     with Browser(desk.namespace, desk.folder) as browser:

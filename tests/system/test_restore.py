@@ -125,8 +125,8 @@ def test_a_restore_without_the_passphrase_names_what_is_missing(office):
     node = host(office, 1)
     node.sh(START)
     Visitor(node.namespace, "192.168.1.2").found(node.log).serve()
-    node.sh("leasehold notify add phone ntfy=http://127.0.0.1:9/dhcp; leasehold token add router --role prefix --cluster;"
-            "leasehold token add monitor --role read --cluster; leasehold snapshot save backup")
+    node.sh("leasehold notify add phone ntfy=http://127.0.0.1:9/dhcp; leasehold token add router --role prefix;"
+            "leasehold token add monitor --role read; leasehold snapshot save backup")
 
     def restore_by_page(password, opens_it=True):
         node.sh(f"{STOP}; {WIPE}; {START}")
@@ -148,7 +148,7 @@ def test_a_restore_without_the_passphrase_names_what_is_missing(office):
     node.sh("leasehold snapshot save backup --force")
     restore_by_page("quite another password")
     assert "no receivers (phone), tokens (" in missing(node)[0], "a later backup remembers it"
-    node.sh("leasehold notify add other ntfy=http://127.0.0.1:9/dhcp; leasehold token add router --role prefix --cluster")
+    node.sh("leasehold notify add other ntfy=http://127.0.0.1:9/dhcp; leasehold token add router --role prefix")
     assert "brought back no tokens (monitor);" in missing(node)[0]
     node.sh("sleep 2; leasehold notify remove other")  # the leader looks once a second
     assert "brought back no tokens (monitor);" in missing(node)[0]

@@ -167,7 +167,7 @@ def test_the_jobs_of_ci_are_one_file_although_each_has_another_host():
         node = lab.nodes[1]
         https.add_tokens(node)
         lab.start(FIRST)
-        other = node.ctl("token", "add", "other", "--role", "admin", "--cluster").split()[-1]
+        other = node.ctl("token", "add", "other", "--role", "admin").split()[-1]
 
         def apply(name, text, token=node.tokens["admin"]):
             return https.ask(node, "PUT", "/v1/settings", token, lab.completed(text), "", {"Leasehold-File": name})[0]

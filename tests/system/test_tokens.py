@@ -57,20 +57,20 @@ def test_a_removed_token_and_its_sessions_are_refused_on_every_node_at_once(lab)
     sessions = [(node, session(node, name="Desk", token=token)) for node in lab.nodes.values()]
     status, _, text = ask(lab.nodes[1], "POST", "/v1/session", body=json.dumps({"name": "other", "token": token}), headers=JSON)
     assert status == 401 and "another name" in text
-    listed = json.loads(lab.nodes[3].ctl("token", "list", "--cluster", "--json"))
+    listed = json.loads(lab.nodes[3].ctl("token", "list", "--json"))
     assert [(t["name"], t["role"], t["author"]) for t in listed] == [("desk", "operate", "root")]
 
-    assert json.loads(lab.nodes[2].ctl("token", "remove", "desk", "--cluster", "--json"))["lagging"] == []
+    assert json.loads(lab.nodes[2].ctl("token", "remove", "desk", "--json"))["lagging"] == []
     assert statuses(lab, token, "127.0.2.1") == [401] * 3
     assert [ask(node, "GET", "/v1/access", headers=headers)[0] for node, headers in sessions] == [401] * 3
     add(lab.nodes[1], "desk", "operate")  # the name alone revives nothing
     assert statuses(lab, token, "127.0.2.1") == [401] * 3
-    lab.nodes[1].ctl("token", "remove", "desk", "--cluster")
+    lab.nodes[1].ctl("token", "remove", "desk")
 
 
 def test_a_name_in_both_the_file_and_the_cluster_is_pointed_out(lab):
     for words in (("add", "read", "--role", "read"), ("remove", "read")):
-        done = leasehold("token", *words, "--cluster", socket_path=lab.nodes[1].socket)
+        done = leasehold("token", *words, socket_path=lab.nodes[1].socket)
         assert done.returncode == 0 and "token file has another token of this name" in done.stderr
 
 
@@ -105,7 +105,7 @@ def test_an_expired_token_and_its_sessions_are_refused_on_every_node(lab):
     for _ in range(12):  # a program that keeps trying does not lock its host out
         status, _, text = ask(node, "GET", "/v1/access", token, source="127.0.2.2")
         assert status == 401 and "has expired" in text
-    assert "expired" in node.ctl("token", "list", "--cluster").splitlines()[1].split()
+    assert "expired" in node.ctl("token", "list").splitlines()[1].split()
 
 
 def test_what_has_expired_stays_so_when_all_clocks_say_1970():
@@ -140,19 +140,19 @@ def test_bad_input_is_refused_with_the_reason(lab):
     node = lab.nodes[1]
     add(node, "taken", "read")
     for words, code, reason in (
-            ("add taken --role read --cluster", 1, "a cluster token has this name"),
-            ("add Upper --role read --cluster", 2, "expected a name"),
-            ("add .. --role read --cluster", 1, "name: expected"),
-            ("add x --cluster", 2, "needs --role"),
-            ("add x --role read --cluster --for 90", 2, "expected a duration"),
-            ("add x --role read --cluster --for 0", 2, "expected a duration"),
+            ("add taken --role read", 1, "a cluster token has this name"),
+            ("add Upper --role read", 2, "expected a name"),
+            ("add .. --role read", 1, "name: expected"),
+            ("add x", 2, "needs --role"),
+            ("add x --role read --for 90", 2, "expected a duration"),
+            ("add x --role read --for 0", 2, "expected a duration"),
             (f"add x --role read --for 1d --tokens {node.tokens_file}", 2, "leave out --tokens or --for"),
-            (f"add x --role read --cluster --tokens {node.tokens_file}", 2, "is in no file"),
-            ("remove nobody --cluster", 1, "no cluster token has this name"),
+            (f"remove x --socket {node.socket} --tokens {node.tokens_file}", 2, "is in no file"),
+            ("remove nobody", 1, "no cluster token has this name"),
             (f"remove taken --tokens {node.tokens_file}", 1, "no token of this name in")):
         got, said = failure(node, *words.split())
         assert got == code and reason in said, (words, got, said)
-    node.ctl("token", "remove", "taken", "--cluster")
+    node.ctl("token", "remove", "taken")
 
 
 def test_no_role_reads_a_token_or_its_hash(lab, tmp_path):
@@ -180,7 +180,7 @@ def test_no_role_reads_a_token_or_its_hash(lab, tmp_path):
     rows = rows_of((tmp_path / "backup").read_bytes())
     assert b"token=hidden" in rows and digest not in rows
     assert not [n for n in lab.nodes.values() if token[4:] in n.log_text() or digest.hex() in n.log_text()]
-    node.ctl("token", "remove", "hidden", "--cluster")
+    node.ctl("token", "remove", "hidden")
 
 
 def test_the_backup_of_a_stopped_node_has_no_tokens_either(lab, tmp_path):
@@ -189,7 +189,7 @@ def test_the_backup_of_a_stopped_node_has_no_tokens_either(lab, tmp_path):
     node.stop()
     node.ctl("snapshot", "save", str(tmp_path / "backup"), "--config", f"{node.folder}/node.yaml")
     start_again(node)
-    node.ctl("token", "remove", "offline", "--cluster")
+    node.ctl("token", "remove", "offline")
     rows = rows_of((tmp_path / "backup").read_bytes())
     assert b"token=offline" in rows and digest not in rows
 
@@ -199,15 +199,15 @@ def test_a_token_works_without_quorum_and_a_node_that_was_down_learns_of_its_rem
     kept, removed = add(first, "kept", "read"), add(first, "gone", "read")
     third.stop()
     assert wait_for(first.is_ready)
-    first.ctl("token", "remove", "gone", "--cluster")
+    first.ctl("token", "remove", "gone")
     lab.kill(first, second)
     second.start()
     assert wait_for(lambda: second.ctl("status", check=False))
     assert statuses(lab, kept, "127.0.2.3") == [200]
-    assert failure(second, "remove", "kept", "--cluster")[0] == 4
+    assert failure(second, "remove", "kept")[0] == 4
     start_again(first, third)
     assert statuses(lab, kept, "127.0.2.3") == [200] * 3 and statuses(lab, removed, "127.0.2.3") == [401] * 3
-    first.ctl("token", "remove", "kept", "--cluster")
+    first.ctl("token", "remove", "kept")
 
 
 LEASE = {"address": "192.168.77.190", "hw_address": "02:00:00:00:07:01", "expires_at_ms": None}
@@ -231,7 +231,7 @@ def test_a_node_that_has_not_heard_of_a_removal_lets_the_token_change_nothing(le
         assert ask(third, "PUT", "/v1/blocks/hw-prefix/02:66:00", body="{}", headers=ways[1])[0] == 200
         assert equal_rows(lab) and second.sql("select 1 from tokens")
         with link_cut(lab, first, third):
-            removal = pool.submit(first.ctl, "token", "remove", "leaver", "--cluster")
+            removal = pool.submit(first.ctl, "token", "remove", "leaver")
             assert wait_for(lambda: not second.sql("select 1 from tokens"))
             answers = [pool.submit(ask, third, method, path, body=json.dumps(body), headers=headers)
                        for method, path, body in CHANGES for headers in ways]

@@ -99,7 +99,7 @@ def test_a_client_of_keas_api_has_one_url(office):
     for node in nodes:
         node.write(NODE_YAML, textwrap.indent(page.block("service-address").replace("10.0.0.5", SERVICE), "    "), how=">>")
         restart(node)
-    token = office.first.sh("leasehold token add netbox --role operate --cluster").strip()
+    token = office.first.sh("leasehold token add netbox --role operate").strip()
     for address in (SERVICE, "192.168.1.2", "192.168.1.3"):
         words = signed_in(address, str(pathlib.Path(office.folder, "leasehold.pem")), token)
         assert wait_for(lambda w=words: kea_shell(office.desk.namespace, w, "subnet4-list"), 2 * PATIENCE_S), address

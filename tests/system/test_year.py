@@ -127,7 +127,7 @@ def add_secrets(owner, machine):
         owner.click("Set the passphrase")
         owner.sees("The passphrase is set")
     machine.sh(f"echo {TOKEN} | leasehold notify add phone ntfy={WEB}/{TOPIC} token-file=-")
-    return machine.sh("leasehold token add router --role prefix --cluster").strip()
+    return machine.sh("leasehold token add router --role prefix").strip()
 
 
 def assert_secrets_work(owner, first, second, token):

@@ -672,23 +672,23 @@ const struct ctl_command ctl_commands[] = {
                 "again, because only its hash is stored. With --tokens, it goes into that file "
                 "instead, and no node has to run. Only a node that reads the file accepts such a "
                 "token, and the audit log does not show it.",
-        .options = OPTIONS(API, OPT(TOKENS), OPT(ROLE), OPT(NETWORKS), OPT(CLUSTER), OPT(FOR), OPT(JSON)),
+        .options = OPTIONS(API, OPT(TOKENS), OPT(ROLE), OPT(NETWORKS), OPT(FOR), OPT(JSON)),
         .run = ctl_token_add,
     },
     {
         .name = "token list",
         .text = "list the tokens of the cluster, or those in a file",
-        .options = OPTIONS(API, OPT(TOKENS), OPT(CLUSTER), OPT(JSON)),
+        .options = OPTIONS(API, OPT(TOKENS), OPT(JSON)),
         .run = ctl_token_list,
     },
     {
         .name = "token remove",
         .arguments = "NAME",
-        .text = "remove a token",
+        .text = "remove a token of the cluster, or one in a file",
         .more = "Every node refuses it from the next request on, and ends its sessions; one that is "
-                "down or cut off, once it has caught up. If this host's token file has the name, "
-                "that token is removed instead, unless you give --cluster.",
-        .options = OPTIONS(API, OPT(TOKENS), OPT(CLUSTER), OPT(JSON)),
+                "down or cut off, once it has caught up. With --tokens, it is removed from "
+                "that file instead.",
+        .options = OPTIONS(API, OPT(TOKENS), OPT(JSON)),
         .run = ctl_token_remove,
     },
 #include "server/manage/ctl/cluster/account_commands.def"

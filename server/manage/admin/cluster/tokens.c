@@ -48,7 +48,7 @@ static void answer_change(
         token_file_read(node_text(request->https->tokens), file) &&
         token_file_find(file, name) != nullptr) {
         call_take->note = "this node's token file has another token of this name, which stays "
-                          "valid; leasehold token remove on that node removes it";
+                          "valid; leasehold token remove --tokens FILE on that node removes it";
     }
     free(file);
     handler_answer_change(request, answer, call_take);

@@ -27,8 +27,8 @@
 static const char *cluster_option(const struct ctl_line *line)
 {
     static const enum ctl_option of_cluster[] = {
-        CTL_OPTION_CLUSTER,    CTL_OPTION_FOR, CTL_OPTION_SOCKET,   CTL_OPTION_NODE,
-        CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,  CTL_OPTION_NETWORKS,
+        CTL_OPTION_FOR,        CTL_OPTION_SOCKET, CTL_OPTION_NODE,
+        CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,     CTL_OPTION_NETWORKS,
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(of_cluster); i++) {
@@ -72,16 +72,23 @@ static const char *path_of(const struct ctl_line *line)
     return node_home_is_in_use() ? NODE_HOME_TOKENS : TOKEN_FILE_DEFAULT;
 }
 
-/* Returns whether this host's token file has the token @name, or any if that is nullptr. The answer
- * is no if an option has asked for the cluster. */
-static bool is_in_own_file(const struct ctl_line *line, const char *name)
+/* Points to this host's token file if it has the token @name, or any if that is nullptr. It says
+ * nothing if an option has asked for the cluster. */
+static void note_own_file(const struct ctl_line *line, const char *name)
 {
-    struct token_file *file = cluster_option(line) == nullptr ? malloc(sizeof *file) : nullptr;
-    const bool is_in = file != nullptr && token_file_read(path_of(line), file) &&
-                       (name == nullptr ? file->n > 0 : token_file_find(file, name) != nullptr);
+    AUTO_FREE struct token_file *file =
+        cluster_option(line) == nullptr ? malloc(sizeof *file) : nullptr;
 
-    free(file);
-    return is_in;
+    if (file != nullptr && token_file_read(path_of(line), file) &&
+        (name == nullptr ? file->n > 0 : token_file_find(file, name) != nullptr)) {
+        (void)ctl_fail(
+            0,
+            "note: this node %s in a file: leasehold token %s%s --tokens %s",
+            name == nullptr ? "also has tokens" : "has a token of this name",
+            name == nullptr ? "list" : "remove ",
+            name == nullptr ? "" : name,
+            path_of(line));
+    }
 }
 
 /* The token file with its text, so that a change keeps the comments and the order. */
@@ -258,12 +265,7 @@ int ctl_token_list(const struct ctl_line *line)
     if (names_file(line)) {
         return with_file(line, list_file);
     }
-    if (is_in_own_file(line, nullptr)) {
-        (void)ctl_fail(
-            0,
-            "note: this node also has tokens in a file: leasehold token list --tokens %s",
-            path_of(line));
-    }
+    note_own_file(line, nullptr);
     return ctl_cluster_token_list(line);
 }
 
@@ -311,8 +313,12 @@ int ctl_token_remove(const struct ctl_line *line)
     if (!check_options(line)) {
         return CTL_USAGE;
     }
-    if (names_file(line) || is_in_own_file(line, line->arguments[0])) {
+    if (names_file(line)) {
         return with_file(line, remove_from_file);
     }
-    return token_name_is_good(line->arguments[0]) ? ctl_cluster_token_remove(line) : refuse_name();
+    if (!token_name_is_good(line->arguments[0])) {
+        return refuse_name();
+    }
+    note_own_file(line, line->arguments[0]);
+    return ctl_cluster_token_remove(line);
 }

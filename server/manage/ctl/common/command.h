@@ -74,7 +74,6 @@ enum ctl_exit {
     X(TOKENS, "tokens", 0, "FILE", "use this token file, and not the cluster's tokens")                   \
     X(ROLE, "role", 0, "ROLE", "read, operate or admin; for a token also prefix or metrics")              \
     X(NETWORKS, "networks", 0, "NAME,...", "limit the role operate to these networks") \
-    X(CLUSTER, "cluster", 0, nullptr, "ignore the token file of this host")                                  \
     X(FOR, "for", 0, "DURATION", "how long a cluster token is valid, like 90d (default: for ever)")       \
     X(FOLLOW, "follow", 0, nullptr, "also show new events as they happen")                                   \
     X(SINCE, "since", 0, "N", "only events after number N, or from a time")                               \
