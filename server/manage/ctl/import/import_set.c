@@ -206,32 +206,28 @@ static int import_all(
     return ctl_fail(CTL_REFUSED, "out of memory");
 }
 
-static int read_all(
+static int read_options(
     const struct ctl_line *line,
     bool is_for_cluster,
-    struct import_set *set,
-    struct wide_files *wide,
     bool map_used[CTL_WHERE_MAX],
     struct import_options *ret_options)
 {
-    int exit = import_options_of(line, map_used, ret_options);
+    const int exit = import_options_of(line, map_used, ret_options);
 
-    arena_init(&set->arena);
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    exit = import_choose_features(line, is_for_cluster, ret_options);
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    wide->charset = ret_options->charset;
-    for (unsigned i = 0; i < set->n; i++) {
-        exit = read_file(set, &set->at[i], wide);
+    return exit != CTL_DONE ? exit : import_choose_features(line, is_for_cluster, ret_options);
+}
+
+static int read_all(struct import_set *set, struct wide_files *wide, struct import_options *options)
+{
+    wide->charset = options->charset;
+    FOREACH(file, set->at, set->n) {
+        const int exit = read_file(set, file, wide);
+
         if (exit != CTL_DONE) {
             return exit;
         }
     }
-    ret_options->charset = wide->is_used ? nullptr : wide->charset;
+    options->charset = wide->is_used ? nullptr : wide->charset;
     return CTL_DONE;
 }
 
@@ -241,8 +237,13 @@ int import_set_read(const struct import_set_source *source, struct import_set *s
     bool map_used[CTL_WHERE_MAX];
     struct import_options options;
     struct wide_files wide = { .asked = source->asked };
-    int exit = read_all(&line, true, set, &wide, map_used, &options);
+    int exit = read_options(&line, true, map_used, &options);
 
+    arena_init(&set->arena);
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    exit = read_all(set, &wide, &options);
     if (exit != CTL_DONE) {
         return exit;
     }
@@ -323,8 +324,13 @@ int import_set_convert(
     char keys_file[PATH_MAX];
     struct import_options options;
     struct wide_files wide = { .asked = line };
-    int exit = read_all(line, is_for_cluster, set, &wide, map_used, &options);
+    int exit = read_options(line, is_for_cluster, map_used, &options);
 
+    arena_init(&set->arena);
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    exit = read_all(set, &wide, &options);
     if (exit != CTL_DONE) {
         return exit;
     }
