@@ -10,6 +10,7 @@
 #include "server/config/node_file.h"
 #include "server/config/settings_prefixes.h"
 #include "server/config/values.h"
+#include "storage/settings/names.h"
 
 constexpr int DNS_PORT = 53;
 
@@ -90,6 +91,24 @@ WALK_READER(settings_read_key)
         return;
     }
     names->key = read_domain(w, value, "the name of a key", expected);
+}
+
+WALK_READER(settings_read_account)
+{
+    static const char expected[] = "a user with the DNS name of its domain, like dhcp@corp.example";
+    const char *text = walk_trimmed_text(w, value, expected);
+    struct names_settings *names = record;
+    char account[NAMES_ACCOUNT_MAX];
+
+    (void)f;
+    if (text == nullptr) {
+        return;
+    }
+    if (!names_parse_account(bytes_of_text(text), account)) {
+        walk_not(w, value, "an account", expected);
+        return;
+    }
+    names->account = arena_copy(w->arena, bytes_of_text(account));
 }
 
 /* Compares labels, or records, whose first member is their name. */
@@ -383,6 +402,7 @@ static const struct field names_fields[] = {
     { .name = "zone", .read = settings_read_zone, .is_required = true },
     { .name = "server", .read = settings_read_dns_servers },
     { .name = "key", .read = settings_read_key },
+    { .name = "account", .read = settings_read_account },
     { .name = "reverse", .read = settings_read_reverse },
     { .name = "taken",
       .read = walk_read_word,

@@ -22,6 +22,7 @@ WALK_READER(settings_read_names); /* struct names_settings: a mapping, or `no` *
 WALK_READER(settings_read_zone);
 WALK_READER(settings_read_dns_servers);
 WALK_READER(settings_read_key);
+WALK_READER(settings_read_account);
 WALK_READER(settings_read_reverse);
 WALK_READER(settings_read_named_reservations);
 WALK_READER(settings_read_records);

@@ -1,6 +1,7 @@
 #include "storage/settings/names.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "proto/option/text.h"
 #include "storage/settings/network6.h"
@@ -146,4 +147,24 @@ bool names_is_domain(struct bytes name)
     }
     text[name.n] = '\0';
     return text_is_domain(text);
+}
+
+bool names_parse_account(struct bytes text, char out[NAMES_ACCOUNT_MAX])
+{
+    const uint8_t *at = text.n == 0 ? nullptr : memchr(text.at, '@', text.n);
+
+    if (at == nullptr || at == text.at || text.n >= NAMES_ACCOUNT_MAX) {
+        return false;
+    }
+
+    const size_t n_user = (size_t)(at - text.at);
+
+    for (size_t i = 0; i < text.n; i++) {
+        out[i] = i < n_user ? (char)text.at[i] : ascii_lower((char)text.at[i]);
+        if (text.at[i] <= ' ' || text.at[i] > '~' || strchr("\"\\", out[i]) != nullptr) {
+            return false;
+        }
+    }
+    out[text.n] = '\0';
+    return names_is_domain(bytes_of_text(out + n_user + 1));
 }

@@ -47,4 +47,10 @@ struct seconds names_ttl(const struct names_settings *n, struct seconds lease);
 /* Returns true for a valid lowercase domain name without a trailing dot. */
 bool names_is_domain(struct bytes name);
 
+constexpr int NAMES_ACCOUNT_MAX = 254; /* with its NUL */
+
+/* Writes the Kerberos account @text, "user@domain", with the domain in lower case. Returns false if
+ * @text is no such account. */
+[[nodiscard]] bool names_parse_account(struct bytes text, char out[NAMES_ACCOUNT_MAX]);
+
 #endif

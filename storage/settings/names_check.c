@@ -18,6 +18,20 @@ static bool is_endpoint(const struct names_endpoint *e)
     return is_address(e->address) && e->port != 0;
 }
 
+static void check_account(struct problem_list *f, const struct names_settings *n)
+{
+    char account[NAMES_ACCOUNT_MAX];
+
+    if (!names_parse_account(n->account, account) ||
+        !bytes_equal(n->account, bytes_of_text(account))) {
+        problem_add(f, "an account: expected user@domain, with the domain in lowercase");
+    } else if (n->n_servers == 0) {
+        problem_add(f, "\"account\" is for updates: expected \"server\" as well");
+    } else if (n->key.n > 0 || n->is_unsigned) {
+        problem_add(f, "\"account\" signs the updates: expected no \"key\" beside it");
+    }
+}
+
 static void check_servers(struct problem_list *f, const struct names_settings *n)
 {
     bool has_reverse_server = n->reverse_server.address.n > 0;
@@ -118,6 +132,9 @@ static void check_names(struct problem_list *f, const struct names_settings *n)
         return;
     }
     check_servers(f, n);
+    if (n->account.n > 0) {
+        check_account(f, n);
+    }
     check_records(f, n);
     check_never(f, n);
 }
@@ -125,6 +142,7 @@ static void check_names(struct problem_list *f, const struct names_settings *n)
 static bool have_same_servers(const struct names_settings *a, const struct names_settings *b)
 {
     bool is_same = a->n_servers == b->n_servers && bytes_equal(a->key, b->key) &&
+                   bytes_equal(a->account, b->account) &&
                    (a->n_servers == 0 || a->is_unsigned == b->is_unsigned);
 
     for (unsigned i = 0; is_same && i < a->n_servers; i++) {
@@ -147,7 +165,8 @@ static void check_same_zone(struct problem_list *f, const struct names_settings 
     if (first != nullptr && names_is_domain(n->zone) && !have_same_servers(first, n)) {
         problem_add(
             f,
-            "another network has the zone %.*s too: expected the same \"server\" and \"key\"",
+            "another network has the zone %.*s too: expected the same \"server\", \"key\" "
+            "and \"account\"",
             TEXT(n->zone));
     }
 }

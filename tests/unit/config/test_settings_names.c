@@ -34,6 +34,20 @@ static struct settings_file *parse(const char *top, const char *own)
                : nullptr;
 }
 
+TEST(an_account_keeps_the_case_of_its_user_and_needs_its_level)
+{
+    CLEANUP(settings_file_freep)
+    struct settings_file *f =
+        parse("names: {zone: a, server: 10.0.0.1, account: DHCP@Corp.Example}", "");
+    struct settings_document *d = nullptr;
+
+    assert_non_null(f);
+    assert_int_equal(settings_decode(f->encoded, &d), 0);
+    ASSERT_TEXT(d->value.names.account, "DHCP@corp.example");
+    assert_int_equal(wire_encoded_level(&settings_message, f->encoded), LEVEL_OF_GSS_TSIG);
+    (void)settings_document_free(d);
+}
+
 TEST(every_key_of_names_comes_through_the_log)
 {
     CLEANUP(settings_file_freep)
@@ -120,28 +134,31 @@ TEST(records_live_for_a_third_of_the_lease_within_bounds)
 TEST(an_error_in_names_is_reported_once_with_its_position)
 {
     static const char *const rows[][2] = {
-        { "yes",                                          "1:8: \"yes\" is not a names section"           },
-        { "{}",                                           "1:8: names needs the key \"zone\""             },
-        { "{zone: a..b}",                                 "1:15: \"a..b\" is not a zone"                  },
-        { "{zone: .}",                                    "1:15: \".\" is not a zone"                     },
-        { "{zone: 10.0.0.1}",                             "1:15: \"10.0.0.1\" is not a zone"              },
-        { "{zone: a, server: ns.a}",                      "1:26: \"ns.a\" is not an address"              },
-        { "{zone: a, server: 0.0.0.0}",                   "1:26: \"0.0.0.0\" is not an address"           },
-        { "{zone: a, server: '10.0.0.1:0'}",              "1:26: \"10.0.0.1:0\" is not an address"        },
-        { "{zone: a, server: []}",                        "1:26: server: the list has 0 items"            },
-        { "{zone: a, key: k}",                            "1:8: \"key\" is for updates"                   },
-        { "{zone: a, key: c2VjcmV0IQ==}",                 "1:23: this looks like a secret; expected none" },
-        { "{zone: a, reverse: 10.0.0.1}",                 "1:8: an address in \"reverse\" is for updates" },
-        { "{zone: a, server: 10.0.0.1, records: {b: c}}", "1:8: \"records\" are for a zone"               },
-        { "{zone: a, records: {b: b}}",                   "1:8: the record b leads in a circle"           },
-        { "{zone: a, records: {b: c, B.a: c}}",           "1:27: the record b appears twice"              },
-        { "{zone: a, records: {b: 10.0.0.256}}",          "1:31: \"10.0.0.256\" is not what a record"     },
-        { "{zone: a, records: {b: [c]}}",                 "1:32: \"c\" is not an address"                 },
-        { "{zone: a, records: {'*': c}}",                 "1:28: \"*\" is not the name of a record"       },
-        { "{zone: a, records: {b.c.: c}}",                "1:28: \"b.c.\" is not the name of a record"    },
-        { "{zone: a, never: [b.c]}",                      "1:26: \"b.c\" is not a host name"              },
-        { "{zone: a, ttl: 0}",                            "1:23: \"0\" is not a duration for this key"    },
-        { "{zone: b, server: 10.0.0.1}",                  "4:54: another network has the zone b too"      },
+        { "yes",                                            "1:8: \"yes\" is not a names section"           },
+        { "{}",                                             "1:8: names needs the key \"zone\""             },
+        { "{zone: a..b}",                                   "1:15: \"a..b\" is not a zone"                  },
+        { "{zone: .}",                                      "1:15: \".\" is not a zone"                     },
+        { "{zone: 10.0.0.1}",                               "1:15: \"10.0.0.1\" is not a zone"              },
+        { "{zone: a, server: ns.a}",                        "1:26: \"ns.a\" is not an address"              },
+        { "{zone: a, server: 0.0.0.0}",                     "1:26: \"0.0.0.0\" is not an address"           },
+        { "{zone: a, server: '10.0.0.1:0'}",                "1:26: \"10.0.0.1:0\" is not an address"        },
+        { "{zone: a, server: []}",                          "1:26: server: the list has 0 items"            },
+        { "{zone: a, key: k}",                              "1:8: \"key\" is for updates"                   },
+        { "{zone: a, key: c2VjcmV0IQ==}",                   "1:23: this looks like a secret; expected none" },
+        { "{zone: a, account: u@a}",                        "1:8: \"account\" is for updates"               },
+        { "{zone: a, account: CORP\\u}",                    "1:27: \"CORP"                                  },
+        { "{zone: a, server: '::1', account: u@a, key: k}", "1:8: \"account\" signs the updates"            },
+        { "{zone: a, reverse: 10.0.0.1}",                   "1:8: an address in \"reverse\" is for updates" },
+        { "{zone: a, server: 10.0.0.1, records: {b: c}}",   "1:8: \"records\" are for a zone"               },
+        { "{zone: a, records: {b: b}}",                     "1:8: the record b leads in a circle"           },
+        { "{zone: a, records: {b: c, B.a: c}}",             "1:27: the record b appears twice"              },
+        { "{zone: a, records: {b: 10.0.0.256}}",            "1:31: \"10.0.0.256\" is not what a record"     },
+        { "{zone: a, records: {b: [c]}}",                   "1:32: \"c\" is not an address"                 },
+        { "{zone: a, records: {'*': c}}",                   "1:28: \"*\" is not the name of a record"       },
+        { "{zone: a, records: {b.c.: c}}",                  "1:28: \"b.c.\" is not the name of a record"    },
+        { "{zone: a, never: [b.c]}",                        "1:26: \"b.c\" is not a host name"              },
+        { "{zone: a, ttl: 0}",                              "1:23: \"0\" is not a duration for this key"    },
+        { "{zone: b, server: 10.0.0.1}",                    "4:54: another network has the zone b too"      },
     };
 
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {

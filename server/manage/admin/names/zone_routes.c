@@ -46,6 +46,11 @@ static json_t *zone_json(const struct names_settings *names)
     return JSON_OBJ(
         J_BYTES("zone", names->zone),
         J_VALUE("servers", servers),
+        J_VALUE(
+            "account",
+            names->account.n == 0
+                ? json_null()
+                : json_stringn((const char *)names->account.at, names->account.n)),
         J_VALUE("networks", json_array()));
 }
 

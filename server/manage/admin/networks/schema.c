@@ -384,6 +384,7 @@ static const struct {
     { settings_read_zone,               of_any_scalar     },
     { settings_read_dns_servers,        of_one_or_several },
     { settings_read_key,                of_any_scalar     },
+    { settings_read_account,            of_any_scalar     },
     { settings_read_reverse,            of_reverse        },
     { settings_read_named_reservations, of_bool           },
     { settings_read_records,            of_records        },

@@ -23,11 +23,12 @@ static void fill_upstream(
     const struct names_endpoint *servers,
     unsigned n)
 {
+    const struct bytes key = names->account.n > 0 ? names->account : names->key;
+
     upstream->n_servers = (uint8_t)n;
     upstream->is_unsigned = names->is_unsigned;
-    if (names->key.n > 0) {
-        memcpy(
-            upstream->key, names->key.at, bytes_slice(names->key, 0, sizeof upstream->key - 1).n);
+    if (key.n > 0) {
+        memcpy(upstream->key, key.at, bytes_slice(key, 0, sizeof upstream->key - 1).n);
     }
     for (unsigned i = 0; i < n; i++) {
         upstream->servers[i] = ddns_server_of(&servers[i]);
