@@ -30,7 +30,10 @@ bool leadership_prefers(const struct leadership_candidate *a, const struct leade
     if (is_slower(b, a, 4)) {
         return true;
     }
-    return !is_slower(a, b, 2) && a->cost_ms < b->cost_ms;
+    if (is_slower(a, b, 2)) {
+        return false;
+    }
+    return a->lacks_kerberos != b->lacks_kerberos ? b->lacks_kerberos : a->cost_ms < b->cost_ms;
 }
 
 bool leadership_is_urgent(

@@ -11,6 +11,9 @@
  * leaving, serves fewer networks, or has a slow disk, which would delay every client. A wrong
  * choice costs milliseconds, never an entry, because Raft still runs an election.
  *
+ * Only the leader sends DDNS updates, so a node that cannot sign them ranks below one that can,
+ * unless the disk of that one would delay the clients.
+ *
  * A witness ranks below every ready server that stays, unless it hears more voters. If the servers
  * are cut off from each other, only the witness can give both of them quorum, and the clients may
  * be on either side.
@@ -24,6 +27,7 @@ struct leadership_candidate {
     bool is_ready;          /* reports that it has quorum and has caught up */
     bool is_leaving;        /* drained or stopping, or its disk is full or hangs */
     bool is_witness;        /* answers no clients, and may be far away */
+    bool lacks_kerberos;    /* as leader, it would leave the DDNS updates waiting */
     unsigned n_silent;      /* voters that it does not hear; 0 in a cluster without a witness */
     unsigned write_ms;      /* duration of a write to its log; 0: not known */
     uint64_t cost_ms;       /* sum of its delay thresholds over all networks */

@@ -87,7 +87,7 @@ struct member {
     uint64_t applied_index, stored_index, term;
     struct member_progress progress;
     uint32_t leader;
-    bool has_majority, has_time_server, is_witness, is_stopping;
+    bool has_majority, has_time_server, is_witness, is_stopping, lacks_kerberos;
     unsigned n_silent; /* voters that it does not hear */
     /* it may have missed renewals before this cluster time (clock.h); 0: none */
     struct instant since;

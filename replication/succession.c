@@ -75,6 +75,7 @@ static void find_candidates(const struct replica *r, struct leadership_candidate
                           store_role(r->store, m->node) == STORE_STANDBY || m->disk_hangs ||
                           m->is_stopping,
             .is_witness = m->is_witness,
+            .lacks_kerberos = m->lacks_kerberos,
             .n_silent = counts_silent ? m->n_silent : 0,
             .write_ms = m->write_ms,
             .cost_ms = cost_of(r, i),

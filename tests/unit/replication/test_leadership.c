@@ -42,6 +42,18 @@ TEST(a_node_that_has_caught_up_is_preferred_but_any_that_is_heard_relieves_a_ful
     assert_true(leadership_prefers(&behind, &full));
 }
 
+TEST(a_node_that_can_sign_the_dns_updates_leads_unless_clients_would_wait_for_its_disk)
+{
+    struct leadership_candidate first = candidate(1, 0), signer = candidate(2, 10000);
+
+    first.lacks_kerberos = true;
+    assert_true(leadership_prefers(&signer, &first));
+    assert_false(leadership_prefers(&first, &signer));
+    first.write_ms = 2;
+    signer.write_ms = 300;
+    assert_false(leadership_prefers(&signer, &first));
+}
+
 TEST(a_slow_disk_loses_the_leadership_and_gets_it_back_when_it_is_nearly_as_fast_as_the_others)
 {
     struct leadership_candidate slow = candidate(1, 0), fast = candidate(2, 10000);
