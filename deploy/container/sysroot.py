@@ -34,6 +34,7 @@ OPTIONS = {
         legacy md4 mdc2 ml-dsa module quic rc2 rc4 seed shared slh-dsa sm2 sm3 sm4 srp tests ts whirlpool""".split())],
 }
 FROM_SOURCE = ("libcurl4-openssl-dev", "libcmocka-dev")
+LEFT_OUT = ("libkrb5-dev",)  # Debian has no archives of it, and routers have little flash
 WITH_GNULIB = {"libgnutls.a", "libidn2.a", "libtasn1.a", "libunistring.a"}  # their copies of its functions are interchangeable
 
 
@@ -153,7 +154,8 @@ def refuse_shared_names(target: Target, libraries: set[pathlib.Path]) -> None:
 
 def make(target: Target) -> list[pathlib.Path]:
     """Returns the packages that the sysroot is made of. If it is outdated, all that was built with it is removed."""
-    direct = [name for name in archive.listed("build") if re.match(r"lib.*-dev\b", name) and name not in FROM_SOURCE]
+    direct = [name for name in archive.listed("build")
+              if re.match(r"lib.*-dev\b", name) and name not in FROM_SOURCE + LEFT_OUT]
     debs = target.debs(direct + archive.listed("static_libraries"))
     packages = debs + [archive.source(name) for name in target.sources]
     mark = target.root / digest(target, packages, pathlib.Path(__file__).read_text())
