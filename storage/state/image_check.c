@@ -10,13 +10,20 @@
  *
  * A trial restore into a file would write the whole database to flash each day, and need its space
  * twice.
+ *
+ * Most rows are lease history. No digest covers that, so the only question is whether the schema
+ * takes a row, and the answer depends only on the row's shape (shape_of()). Each row is decoded,
+ * but SQLite is not asked again about a shape that it has taken.
  */
 constexpr int PIECE_BYTES = 256 * 1024;
+constexpr int SHAPES_KEPT = 1024;
 
 struct trial {
     struct store *s;
     struct digest_events events;
     unsigned n_damaged;
+    size_t piece;                       /* bytes since the last end_pieces() */
+    uint64_t sound_shapes[SHAPES_KEPT]; /* each in the place that its remainder names */
 };
 
 static bool is_large(const struct image_table *t)
@@ -69,8 +76,60 @@ static int end_pieces(struct trial *trial)
     struct image_table t;
     int r = 0;
 
+    trial->piece = 0;
     for (unsigned number = 1; r == 0 && image_table_find(number, &t); number++) {
         r = is_large(&t) ? end_piece(trial, &t) : 0;
+    }
+    return r;
+}
+
+/* Returns a hash of all in a @row of the lease history for which the schema could refuse it: the
+ * types of its values, and its texts but for the address. No constraint looks at another value;
+ * test_damaged_rows.c fails if the table gets a new one. */
+static uint64_t shape_of(const struct image_row *row)
+{
+    constexpr int ADDRESS_COLUMN = 13;
+
+    uint8_t types[IMAGE_VALUES_MAX];
+
+    for (unsigned i = 0; i < row->n; i++) {
+        types[i] = (uint8_t)row->at[i].type;
+    }
+
+    uint64_t shape = hash64(bytes_of(types, row->n), 0);
+
+    for (unsigned i = 0; i < row->n; i++) {
+        if (row->at[i].type == DB_TEXT && i != ADDRESS_COLUMN) {
+            shape = hash64(row->at[i].bytes, shape);
+        }
+    }
+    return shape | UINT64_C(1) << 63; /* 0 is an empty place */
+}
+
+static int insert(
+    struct trial *trial, const struct image_table *t, struct image_row *row, size_t size)
+{
+    const int r = image_table_put(t, trial->s->db, row, &trial->n_damaged);
+
+    trial->piece += size;
+    return r == 0 && trial->piece >= PIECE_BYTES ? end_pieces(trial) : r;
+}
+
+/* Tries whether @row, of @size bytes, can be restored into @t. */
+static int try_row(
+    struct trial *trial, const struct image_table *t, struct image_row *row, size_t size)
+{
+    if (t->of.select != STATEMENT_HISTORY_SELECT) {
+        return insert(trial, t, row, size);
+    }
+
+    const uint64_t shape = shape_of(row);
+    uint64_t *sound = &trial->sound_shapes[shape % SHAPES_KEPT];
+    const unsigned n_damaged = trial->n_damaged;
+    const int r = *sound == shape ? 0 : insert(trial, t, row, size);
+
+    if (r == 0 && trial->n_damaged == n_damaged) {
+        *sound = shape;
     }
     return r;
 }
@@ -83,7 +142,6 @@ static int load_tables(
     struct image_reader *from = nullptr;
     struct image_table t;
     struct image_row row;
-    size_t piece = 0;
     int r = image_reader_new(&from, image, ret);
 
     while (r == 0 && (r = image_table_next(from, &t, &row)) == 0) {
@@ -91,12 +149,7 @@ static int load_tables(
         if (t.of.select == STATEMENT_SECRET_SELECT) {
             r = IMAGE_MALFORMED; /* no backup shows one, and inserting it would create a key file */
         } else if (is_large(&t) == of_large) {
-            r = image_table_put(&t, trial->s->db, &row, &trial->n_damaged);
-            piece += image_reader_row_size(from);
-        }
-        if (r == 0 && piece >= PIECE_BYTES) {
-            r = end_pieces(trial);
-            piece = 0;
+            r = try_row(trial, &t, &row, image_reader_row_size(from));
         }
     }
     (void)image_reader_free(from);

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <zstd.h>
 
+#include "base/array.h"
 #include "base/check.h"
 #include "base/err.h"
 #include "base/own.h"
@@ -161,49 +162,54 @@ static void write_bytes(struct writer *to, enum image_kind kind, struct bytes b)
     writer_bytes(to, b);
 }
 
-static size_t row_size_bound(struct db *db, enum db_statement s)
+/* Fetches the current row of @s, without the trailing NULLs among its last @n_later columns. */
+static void fetch_row(struct db *db, enum db_statement s, unsigned n_later, struct image_row *ret)
+{
+    const int n = db_column_count(db, s);
+
+    require(n <= IMAGE_VALUES_MAX);
+    for (int i = 0; i < n; i++) {
+        struct image_value *v = &ret->at[i];
+
+        *v = (struct image_value){ .type = db_column_type(db, s, i) };
+        if (v->type == DB_INTEGER) {
+            v->integer = db_column_integer(db, s, i);
+        } else if (v->type != DB_NULL) {
+            v->bytes = db_column_bytes(db, s, i);
+        }
+    }
+    for (ret->n = (unsigned)n; n_later > 0 && ret->at[ret->n - 1].type == DB_NULL; n_later--) {
+        ret->n--;
+    }
+}
+
+static size_t row_size_bound(const struct image_row *row)
 {
     size_t n = IMAGE_ROW_HEADER;
 
-    for (int i = 0; i < db_column_count(db, s); i++) {
-        enum db_type type = db_column_type(db, s, i);
-
-        n += IMAGE_VALUE_HEADER;
-        n += type == DB_TEXT || type == DB_BLOB ? db_column_bytes(db, s, i).n : 0;
+    FOREACH(v, row->at, row->n) {
+        n += IMAGE_VALUE_HEADER + v->bytes.n;
     }
     return n;
 }
 
-/* Returns the number of columns to write: trailing NULLs among the last @n_later are omitted. */
-static int columns_of(struct db *db, enum db_statement s, unsigned n_later)
+static void write_columns(struct image_writer *w, struct writer *to, const struct image_row *row)
 {
-    int n = db_column_count(db, s);
-
-    for (unsigned i = 0; i < n_later && db_column_type(db, s, n - 1) == DB_NULL; i++) {
-        n--;
-    }
-    return n;
-}
-
-static void write_columns(
-    struct image_writer *w, struct writer *to, struct db *db, enum db_statement s, unsigned n_later)
-{
-    int n = columns_of(db, s, n_later);
     struct image_integers integers = { .row_before = w->first_integer };
 
-    for (int i = 0; i < n; i++) {
-        switch (db_column_type(db, s, i)) {
+    FOREACH(v, row->at, row->n) {
+        switch (v->type) {
         case DB_NULL:
             writer_u8(to, IMAGE_NULL << IMAGE_KIND_SHIFT);
             break;
         case DB_INTEGER:
-            write_integer(to, image_difference(&integers, (uint64_t)db_column_integer(db, s, i)));
+            write_integer(to, image_difference(&integers, (uint64_t)v->integer));
             break;
         case DB_TEXT:
-            write_bytes(to, IMAGE_TEXT, db_column_bytes(db, s, i));
+            write_bytes(to, IMAGE_TEXT, v->bytes);
             break;
         case DB_BLOB:
-            write_bytes(to, IMAGE_BLOB, db_column_bytes(db, s, i));
+            write_bytes(to, IMAGE_BLOB, v->bytes);
             break;
         }
     }
@@ -213,7 +219,11 @@ static void write_columns(
 int image_writer_row(
     struct image_writer *w, uint8_t table, struct db *db, enum db_statement s, unsigned n_later)
 {
-    size_t bound = row_size_bound(db, s);
+    struct image_row values;
+
+    fetch_row(db, s, n_later, &values);
+
+    const size_t bound = row_size_bound(&values);
 
     require(bound <= IMAGE_ROW_MAX);
     if (bound > w->size_row) {
@@ -229,7 +239,7 @@ int image_writer_row(
     struct writer columns = writer_of(w->row + IMAGE_ROW_HEADER, bound - IMAGE_ROW_HEADER);
     struct writer header = writer_of(w->row, IMAGE_ROW_HEADER);
 
-    write_columns(w, &columns, db, s, n_later);
+    write_columns(w, &columns, &values);
     ensure(!columns.overrun);
     writer_u8(&header, table);
     writer_u32(&header, (uint32_t)columns.n);

@@ -193,6 +193,34 @@ TEST(a_row_of_history_that_the_schema_refuses_costs_that_row_and_verify_finds_it
     (void)store_pin_free(pin);
 }
 
+TEST(rows_of_history_with_the_same_damage_are_all_counted)
+{
+    static const char like_the_first[] =
+        "INSERT INTO binding (id, address, client_key, hw_type, hw_address, node, started_at_ms, "
+        "renewed_at_ms, ended_at_ms, reason) SELECT 100000 + column1, 1, x'01', 1, x'02', 1, 1, 1, "
+        "column2, column3 FROM (VALUES (1, 1, 'expired'), (2, 1, 'exqired'), (3, 1, 'exqired'), "
+        "(4, NULL, 'expired'), (5, NULL, 'expired'), (6, 1, 'expired'))";
+    char sql[512];
+
+    (void)snprintf(sql, sizeof sql, "PRAGMA ignore_check_constraints = ON; %s", like_the_first);
+    write_flipped(0, 0);
+    sql_write(file_in(dir, "bad.db"), sql);
+    sql_write(file_in(dir, "bad.db"), "PRAGMA wal_checkpoint(TRUNCATE)");
+    assert_int_equal(copy(store_pin_build_backup), 4);
+    assert_int_equal(count_lost(), -2);
+}
+
+/* If this fails, make sure that shape_of() in image_check.c has all that the new rule looks at. */
+TEST(the_schema_has_only_the_rules_for_history_that_the_check_of_a_backup_knows)
+{
+    assert_string_equal(
+        sql_text(
+            file_in(dir, "sound.db"),
+            "SELECT name, (length(sql) - length(replace(sql, 'CHECK', ''))) / 5 FROM sqlite_schema "
+            "WHERE tbl_name = 'binding' AND sql NOT GLOB 'CREATE INDEX *' ORDER BY name"),
+        "binding|3;binding_registered|0");
+}
+
 TEST(a_row_of_history_that_cannot_be_decoded_costs_that_row)
 {
     assert_costs(place_in("binding", history_row(0), 5), 2, 1); /* the length of client_key */
