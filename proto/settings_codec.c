@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/err.h"
+#include "base/own.h"
 #include "proto/settings_table.h"
 
 int settings_encode(const struct settings *s, uint8_t **ret_encoded, size_t *ret_n)
@@ -91,8 +92,15 @@ struct settings_document *settings_document_free(struct settings_document *d)
 
 int reservation_encode(const struct reservation *r, struct arena *arena, struct bytes *ret_encoded)
 {
-    struct wire_work w = { .memory = wire_arena(arena) };
+    CLEANUP(arena_deinit) struct arena scratch; /* the message is ten times the size of its bytes */
+
+    arena_init(&scratch);
+
+    struct wire_work w = { .memory = wire_arena(&scratch) };
     const ProtobufCMessage *m = wire_new(&w, &reservation_message, r);
+
+    arena->is_exhausted |= scratch.is_exhausted;
+
     uint8_t *encoded =
         arena->is_exhausted ? nullptr : arena_alloc(arena, protobuf_c_message_get_packed_size(m));
 

@@ -6,7 +6,7 @@ target_include_directories(json PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(json PUBLIC bounded store base PRIVATE flags PkgConfig::JANSSON)
 
 # Parses JSON from outside, within a budget of memory.
-add_library(bounded STATIC bounded.c items.c)
+add_library(bounded STATIC bounded.c items.c long_member.c)
 target_link_libraries(bounded PUBLIC base PkgConfig::JANSSON PRIVATE flags)
 
 # Writes JSON as YAML.

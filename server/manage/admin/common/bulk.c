@@ -76,7 +76,7 @@ struct call *bulk_call(
                : call_free(call);
 }
 
-static json_t *item_json(const struct call_item *item)
+json_t *bulk_item_json(const struct call_item *item)
 {
     enum outcome outcome = item->result.outcome;
     char address[PREFIX6_TEXT_MAX];
@@ -98,10 +98,9 @@ static json_t *item_json(const struct call_item *item)
     return json;
 }
 
-json_t *bulk_results(const struct call *call)
+json_t *bulk_summary(const struct call *call)
 {
     const struct bulk_input *input = call->input;
-    json_t *results = json_array();
     unsigned n_done = 0;
     unsigned n_refused = 0;
 
@@ -110,14 +109,12 @@ json_t *bulk_results(const struct call *call)
 
         n_done += item->is_wanted && item->result.outcome == OUTCOME_DONE && item->result.index > 0;
         n_refused += bulk_is_refusal(item->result.outcome);
-        (void)json_array_append_new(results, item_json(item));
     }
     return JSON_OBJ(
         J_BOOL("dry_run", input->is_dry_run),
         J_INT("imported", n_done),
         J_INT("refused", n_refused),
-        J_INT("index", call->result.index),
-        J_VALUE("results", results));
+        J_INT("index", call->result.index));
 }
 
 /* Returns true if some items timed out or found the queue full, so that the import must be

@@ -33,9 +33,13 @@ bool bulk_decide(struct call *call);
 [[gnu::format(printf, 2, 3)]] const char *bulk_sentence(
     struct arena *arena, const char *format, ...);
 
-/* bulk_results() returns the outcome of each item as JSON, in the order of the request body.
- * bulk_answer_results() answers with them: 200, or 409 or 503 if the import failed. */
-json_t *bulk_results(const struct call *call);
+/* A response has the members of bulk_summary(), and `results`: bulk_item_json() for each item, in
+ * the order of the request body. */
+json_t *bulk_summary(const struct call *call);
+json_t *bulk_item_json(const struct call_item *item);
+
+/* Answers with these members: 200, or 409 or 503 if the import failed. Without quorum, it leaves
+ * them out. */
 void bulk_answer_results(struct http_answer *answer, const struct call *call, json_t *results_take);
 
 #endif

@@ -281,10 +281,10 @@ static const struct call_task import_task = { prepare, nullptr };
 static json_t *results_of(const struct call *call)
 {
     const struct replacing *replacing = ((const struct bulk_input *)call->input)->more;
-    json_t *all = bulk_results(call);
+    json_t *results = json_array();
 
     for (unsigned i = 0; i < call->n_items; i++) {
-        json_t *result = json_array_get(json_object_get(all, "results"), i);
+        json_t *result = bulk_item_json(&call->items[i]);
 
         for (unsigned k = 0; k < OUTDATED_MAX && replacing->outdated[i][k].address != nullptr;
              k++) {
@@ -297,7 +297,12 @@ static json_t *results_of(const struct call *call)
                     J_TEXT("address", replacing->outdated[i][k].address),
                     J_TEXT_OR_NULL("client", replacing->outdated[i][k].client)));
         }
+        (void)json_array_append_new(results, result);
     }
+
+    json_t *all = bulk_summary(call);
+
+    (void)json_object_set_new(all, "results", results);
     return all;
 }
 

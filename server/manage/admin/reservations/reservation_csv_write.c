@@ -1,6 +1,7 @@
 #include "server/manage/admin/reservations/reservation_csv_write.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "proto/identifier.h"
 #include "server/manage/admin/reservations/csv_write.h"
@@ -41,6 +42,10 @@ json_t *reservation_csv_cells(const struct single_reservation *s)
 
 char *reservation_csv_text(const json_t *value)
 {
+    if (json_is_string(value)) {
+        return strdup(json_string_value(value));
+    }
+
     char *text = nullptr;
     size_t n = 0;
     FILE *to = open_memstream(&text, &n);
@@ -51,9 +56,7 @@ char *reservation_csv_text(const json_t *value)
     for (size_t i = 0; i < json_array_size(value); i++) {
         (void)fprintf(to, "%s%s", i == 0 ? "" : ", ", json_string_value(json_array_get(value, i)));
     }
-    if (json_is_string(value)) {
-        (void)fputs(json_string_value(value), to);
-    } else if (value != nullptr && !json_is_array(value)) {
+    if (value != nullptr && !json_is_array(value)) {
         (void)json_dumpf(value, to, JSON_COMPACT | JSON_ENCODE_ANY);
     }
     if (fclose(to) != 0) {

@@ -6,13 +6,14 @@
 
 #include "base/err.h"
 #include "base/hash.h"
+#include "base/own.h"
 #include "base/pasted.h"
 #include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/http/browser.h"
 #include "server/manage/admin/leases/cache.h"
 #include "server/manage/admin/reservations/outdated_rows.h"
 #include "server/manage/admin/reservations/reservation_json.h"
-#include "server/manage/admin/reservations/reservation_merge.h"
+#include "server/services/json/long_member.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 
@@ -292,13 +293,10 @@ static void add_changes(const struct reservation_reading *in, unsigned i, json_t
     if (c == nullptr || !(in->import->may_update || is_left)) {
         return;
     }
-
-    json_t *changes = reservation_differences(&c->before, &c->after);
-
     if (!in->import->may_update) {
-        (void)json_object_set_new(result, "detail", why_left(&c->before, changes));
+        (void)json_object_set_new(result, "detail", why_left(&c->before, c->differences));
     }
-    (void)json_object_set_new(result, "changes", changes);
+    (void)json_object_set(result, "changes", c->differences);
     (void)json_object_set_new(result, "former", reservation_to_json(&c->before));
 }
 
@@ -321,31 +319,59 @@ static void add_row(const struct reservation_reading *in, unsigned i, json_t *re
     add_changes(in, i, result);
 }
 
-static json_t *results_of(const struct reservation_reading *in)
+static json_t *result_of(const struct reservation_reading *in, unsigned i)
 {
-    json_t *all = bulk_results(in->call);
+    const struct call_item *item = &in->call->items[i];
+    json_t *result = bulk_item_json(item);
+
+    if (item->result.outcome == OUTCOME_STALE && item->detail != nullptr) {
+        (void)json_object_set_new(result, "detail", json_string(item->detail));
+    }
+    if (in->import->rows[i].is_removal) {
+        (void)json_object_update_new(
+            result,
+            JSON_OBJ(
+                J_BOOL("removes", true),
+                J_VALUE("id", reservation_id_json(in->import->rows[i].change->id)),
+                J_VALUE("former", reservation_to_json(&in->import->rows[i].change->before))));
+    } else if (in->import->is_csv) {
+        add_row(in, i, result);
+    } else if (in->import->changes[i].note != nullptr) {
+        (void)json_object_set_new(result, "note", json_string(in->import->changes[i].note));
+    }
+    return result;
+}
+
+/* Returns the text of `results`, or nullptr when out of memory. A tree of them all would take more
+ * memory than the rest of the import. */
+static char *results_text(const struct reservation_reading *in)
+{
+    AUTO_FREE char *text = nullptr;
+    size_t n = 0;
+    FILE *out = open_memstream(&text, &n);
+
+    if (out == nullptr) {
+        return nullptr;
+    }
+
+    bool is_whole = fputc('[', out) != EOF;
+
+    for (unsigned i = 0; is_whole && i < in->call->n_items; i++) {
+        json_auto_t *result = result_of(in, i);
+        AUTO_FREE char *row = json_dumps(result, JSON_COMPACT | JSON_ENSURE_ASCII);
+
+        is_whole = row != nullptr && fprintf(out, "%s%s", i == 0 ? "" : ",", row) > 0;
+    }
+    is_whole = is_whole && fputc(']', out) != EOF;
+    return fclose(out) == 0 && is_whole ? TAKE(text) : nullptr;
+}
+
+/* Returns all members of the response but `results`. */
+static json_t *summary_of(const struct reservation_reading *in)
+{
+    json_t *all = bulk_summary(in->call);
     const struct bulk_input *input = in->call->input;
 
-    for (unsigned i = 0; i < in->call->n_items; i++) {
-        const struct call_item *item = &in->call->items[i];
-        json_t *result = json_array_get(json_object_get(all, "results"), i);
-
-        if (item->result.outcome == OUTCOME_STALE && item->detail != nullptr) {
-            (void)json_object_set_new(result, "detail", json_string(item->detail));
-        }
-        if (in->import->rows[i].is_removal) {
-            (void)json_object_update_new(
-                result,
-                JSON_OBJ(
-                    J_BOOL("removes", true),
-                    J_VALUE("id", reservation_id_json(in->import->rows[i].change->id)),
-                    J_VALUE("former", reservation_to_json(&in->import->rows[i].change->before))));
-        } else if (in->import->is_csv) {
-            add_row(in, i, result);
-        } else if (in->import->changes[i].note != nullptr) {
-            (void)json_object_set_new(result, "note", json_string(in->import->changes[i].note));
-        }
-    }
     if (in->import->is_csv && input->is_dry_run && in->call->has_majority) {
         (void)json_object_set_new(all, "hits", moves_of(in));
         (void)json_object_set_new(all, "etag", json_integer((json_int_t)tag_of(in)));
@@ -356,6 +382,21 @@ static json_t *results_of(const struct reservation_reading *in)
     }
     undo_add(all, in->call->json);
     return all;
+}
+
+static void answer_results(const struct reservation_reading *in)
+{
+    AUTO_FREE char *results = results_text(in); /* first, because it adds to the notes */
+
+    if (results == nullptr) {
+        return;
+    }
+    bulk_answer_results(in->answer, in->call, summary_of(in));
+    if (in->call->has_majority) {
+        json_auto_t *rest = TAKE(in->answer->json);
+
+        in->answer->body = long_member_join(rest, "results", bytes_of_text(results));
+    }
 }
 
 /* --- the change --- */
@@ -540,14 +581,15 @@ static void import(const struct http_request *request, struct http_answer *answe
                                       .answer = answer,
                                       .call = bulk_call(request, answer, &reservation_import_task),
                                       .problems = calloc(1, sizeof *in.problems),
-                                      .notes = json_array() };
+                                      .notes = json_array(),
+                                      .differences = json_array() };
 
     arena_init(&in.scratch);
     if (in.call != nullptr && read_request(&in)) {
         in.call = handler_call(request, in.call, CALL_WAIT_MS, answer);
         if (in.call != nullptr && !in.call->arena.is_exhausted &&
             (!in.call->has_majority || change_all(&in))) {
-            bulk_answer_results(answer, in.call, results_of(&in));
+            answer_results(&in);
         }
     }
     (void)call_free(in.call);
@@ -556,6 +598,7 @@ static void import(const struct http_request *request, struct http_answer *answe
     free(in.prunable.at);
     json_decref(in.notes);
     json_decref(in.columns);
+    json_decref(in.differences);
 }
 
 void api_import_reservations(const struct http_request *request, struct http_answer *answer)

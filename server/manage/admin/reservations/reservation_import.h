@@ -12,7 +12,9 @@
 struct reservation_import_change {
     uint64_t id, version; /* as in struct reservation_copy */
     struct bytes stored;  /* `before`, encoded */
-    struct single_reservation before, after;
+    struct single_reservation before;
+    json_t *differences; /* borrowed, for the HTTP thread; nullptr for a removal */
+    bool is_global;      /* after the change */
 };
 
 /* One reservation of the request. Its outcome is in call->items, at the same index. */
@@ -50,6 +52,7 @@ struct reservation_reading {
     struct selected_reservations prunable; /* removed unless the file has them */
     json_t *notes;                         /* warnings about a CSV file */
     json_t *columns;                       /* of a CSV file */
+    json_t *differences;                   /* an array that owns those of all changes */
 };
 
 /* Makes room for @n rows and their items, and keeps those that there are. Returns false when out

@@ -17,7 +17,7 @@
 /* Reads the CSV file of an import into its rows, and compares them with the stored reservations. */
 
 constexpr int CHARSET_MAX = 64;
-/* What an import takes at its peak, by the VmHWM after files of 20 000 rows. */
+/* What an import takes at most, by the VmHWM after files of 20 000 rows. */
 constexpr int MEMORY_PER_BYTE = 40; /* of a list with short items */
 constexpr int MEMORY_PER_ROW = 2304;
 constexpr int MEMORY_PER_ADDITION = 2304; /* beside that of its row, like the next two */
@@ -70,24 +70,18 @@ static bool is_copy(
             (ip4_equal(subnet.network, e->subnet.network) && subnet.length == e->subnet.length));
 }
 
-/* Sets change->after, and whether it differs. Returns like reservation_from_json(). */
+/* Sets *@ret_after to @before with the row's @fields. Returns like reservation_from_json(). */
 static int merge(
-    struct comparer *c, unsigned i, json_t *fields, struct reservation_import_change *change)
+    struct comparer *c,
+    unsigned i,
+    json_t *fields,
+    const struct single_reservation *before,
+    struct single_reservation *ret_after)
 {
-    struct reservation_import_row *w = &c->in->import->rows[i];
-    json_t *keys = reservation_merge(&c->csv, &change->before, fields)
-                       ? reservation_csv_keys(fields)
-                       : nullptr;
-    const int r =
-        keys == nullptr ? ERR_NOMEM : reservation_import_parse(c->in, i, keys, &change->after);
-    json_t *differences =
-        r != 0 ? nullptr : reservation_differences(&change->before, &change->after);
-    const bool is_compared = differences != nullptr;
+    json_auto_t *keys =
+        reservation_merge(&c->csv, before, fields) ? reservation_csv_keys(fields) : nullptr;
 
-    w->is_same = is_compared && json_array_size(differences) == 0;
-    json_decref(keys);
-    json_decref(differences);
-    return r != 0 || is_compared ? r : ERR_NOMEM;
+    return keys == nullptr ? ERR_NOMEM : reservation_import_parse(c->in, i, keys, ret_after);
 }
 
 /* Returns false when out of memory. */
@@ -109,24 +103,30 @@ static bool compare_row(struct comparer *c, unsigned i, const struct match_entry
         .stored = arena_copy(arena, s->encoded),
         .before = { .subnet = e->subnet, .is_ipv6_alone = s->is_ipv6_alone },
     };
+    struct single_reservation after;
     const int r = reservation_decode(change.stored, arena, &change.before.value) != 0
                       ? ERR_NOMEM
-                      : merge(c, i, fields, &change);
-    struct bytes encoded;
+                      : merge(c, i, fields, &change.before, &after);
 
     if (r != 0) {
         return r > 0 && reservation_import_refuse(in, i, reservation_import_error(in));
     }
-    if ((w->is_same || in->import->may_update) && !reservation_import_set(in, i, &change.after)) {
+
+    json_auto_t *differences = reservation_differences(&change.before, &after);
+
+    w->is_same = json_array_size(differences) == 0;
+    if (differences == nullptr ||
+        ((w->is_same || in->import->may_update) && !reservation_import_set(in, i, &after))) {
         return false;
     }
     if (w->is_same) {
         return true;
     }
-    if (reservation_encode(&change.after.value, arena, &encoded) != 0 ||
-        reservation_decode(encoded, arena, &change.after.value) != 0) {
+    if (json_array_append(in->differences, differences) != 0) {
         return false;
     }
+    change.differences = differences;
+    change.is_global = after.value.is_global;
     w->change = (const void *)arena_copy(arena, bytes_of(&change, sizeof change)).at;
     return w->change != nullptr;
 }

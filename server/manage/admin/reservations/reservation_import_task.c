@@ -55,7 +55,7 @@ static const char *complete(
 {
     struct reservation *r = &w->value.value;
 
-    if (w->network != nullptr && (w->change == nullptr ? r : &w->change->after.value)->is_global) {
+    if (w->network != nullptr && (w->change == nullptr ? r->is_global : w->change->is_global)) {
         return "a reservation without an address needs its \"subnet\", or no network to hold "
                "everywhere";
     }

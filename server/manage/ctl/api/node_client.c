@@ -441,7 +441,9 @@ int node_call(
     answer.is_missing = request->may_be_missing && answer.status == 404;
     answer.is_busy = request->may_be_busy && answer.status == 503;
     answer.is_invalid = request->may_be_invalid && answer.status == 400;
-    if (!answer.is_missing && !answer.is_busy && !answer.is_invalid && !is_success(&answer)) {
+    answer.is_conflict = request->may_conflict && answer.status == 409;
+    if (!answer.is_missing && !answer.is_busy && !answer.is_invalid && !answer.is_conflict &&
+        !is_success(&answer)) {
         int exit = request->is_quiet ? CTL_REFUSED : refuse(&answer, file);
 
         print_part(request, answer.body);

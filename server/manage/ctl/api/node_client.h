@@ -26,6 +26,7 @@ struct node_request {
     bool may_be_invalid; /* the caller has another way to ask: a 400 is no failure */
     bool prints_part;    /* an error that has an `undo` is also printed as JSON */
     bool may_be_busy;    /* the caller asks again: a 503 is no failure */
+    bool may_conflict;   /* the caller asks for the reasons: a 409 is no failure */
 
     /* If set, it gets the body of a 200 response piece by piece, and the response has none. It
      * returns false to end the transfer. The caller must itself notice a body that broke off. */
@@ -44,9 +45,10 @@ struct node_response {
     json_t *body; /* nullptr if it was not JSON */
     char *bytes;  /* the raw body, with wants_bytes */
     size_t n_bytes;
-    bool is_missing; /* with may_be_missing: the node has answered 404 */
-    bool is_invalid; /* with may_be_invalid: the node does not understand the request */
-    bool is_busy;    /* with may_be_busy: other queries were ahead */
+    bool is_missing;  /* with may_be_missing: the node has answered 404 */
+    bool is_invalid;  /* with may_be_invalid: the node does not understand the request */
+    bool is_busy;     /* with may_be_busy: other queries were ahead */
+    bool is_conflict; /* with may_conflict */
 };
 
 /* Runs a SQL query; @body is the JSON text {"sql": ...}. Returns as node_call() does. */

@@ -6,6 +6,15 @@
 #include "server/manage/ctl/output/escape.h"
 #include "server/services/json/object.h"
 
+static int exit_of(bool is_printed)
+{
+    return is_printed
+               ? CTL_DONE
+               : ctl_fail(
+                     CTL_REFUSED,
+                     "out of memory, a text that is not UTF-8, or the output cannot be written");
+}
+
 int ctl_print_json(json_t *value_take)
 {
     bool is_printed = value_take != nullptr &&
@@ -13,11 +22,15 @@ int ctl_print_json(json_t *value_take)
                       putchar('\n') != EOF;
 
     json_decref(value_take);
-    return is_printed
-               ? CTL_DONE
-               : ctl_fail(
-                     CTL_REFUSED,
-                     "out of memory, a text that is not UTF-8, or the output cannot be written");
+    return exit_of(is_printed);
+}
+
+int ctl_print_json_text(char *text_take)
+{
+    const bool is_printed = text_take != nullptr && puts(text_take) != EOF;
+
+    free(text_take);
+    return exit_of(is_printed);
 }
 
 json_t *ctl_problem_list(const struct config_problems *problems)

@@ -15,6 +15,9 @@
  */
 [[nodiscard]] int ctl_print_json(json_t *value_take);
 
+/* The same for a value that is text already. */
+[[nodiscard]] int ctl_print_json_text(char *text_take);
+
 /* Returns the errors of a configuration file as the API does: a list of line, column and text. */
 json_t *ctl_problem_list(const struct config_problems *problems);
 

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/own.h"
 #include "base/recode.h"
 #include "base/utf8.h"
 #include "server/config/read_file.h"
@@ -12,6 +13,8 @@
 #include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/review_text.h"
 #include "server/manage/ctl/reservation/reservation_import.h"
+#include "server/services/json/items.h"
+#include "server/services/json/long_member.h"
 #include "server/services/json/member.h"
 
 /* CSV import of reservations. The command uploads the file, and the node parses it. */
@@ -21,9 +24,26 @@ struct csv_import {
     const char *path;
     struct bytes file;
     const char *charset, *columns; /* or nullptr */
-    json_t *answer;                /* the latest response */
+
+    /* of the latest response */
+    struct node_response response;
+    struct bytes results_text;
+    json_t *answer; /* of each of its `results`, only what may be printed */
     struct import_counts counts;
 };
+
+enum attempt {
+    DRY_RUN,
+    AFTER_DRY_RUN,
+    AT_ONCE, /* a conflict is no failure, and leaves `answer` nullptr */
+};
+
+static void forget_answer(struct csv_import *in)
+{
+    node_response_deinit(&in->response);
+    json_decref(TAKE(in->answer));
+    in->counts = (struct import_counts){};
+}
 
 static bool has(const struct csv_import *in, unsigned option)
 {
@@ -47,13 +67,48 @@ static void count_row(struct csv_import *in, const json_t *result)
     }
 }
 
-static int send_file(struct csv_import *in, bool is_dry_run)
+static json_t *read_result(struct bytes text)
+{
+    static const char *const keys[] = { "former", "reservation", nullptr };
+    struct bytes values[2];
+    json_t *result = long_member_split(text, keys, values);
+
+    if (member_is_true(result, "removes")) {
+        (void)json_object_set_new(
+            result, "former", json_loadb((const char *)values[0].at, values[0].n, 0, nullptr));
+    }
+    return result;
+}
+
+/* A tree of the whole response would take 4 KB for each row of the file. */
+static int read_answer(struct csv_import *in)
+{
+    static const char *const keys[] = { "results", nullptr };
+    const struct bytes text = bytes_of(in->response.bytes, in->response.n_bytes);
+    json_auto_t *results = json_array();
+    struct bytes rows, row;
+
+    in->answer = long_member_split(text, keys, &in->results_text);
+
+    bool is_read = json_object_set(in->answer, "results", results) == 0 &&
+                   items_open(in->results_text, '[', &rows);
+
+    while (is_read && items_next(&rows, &row)) {
+        json_t *result = read_result(row);
+
+        count_row(in, result);
+        is_read = json_array_append_new(results, result) == 0;
+    }
+    return is_read ? CTL_DONE : ctl_fail(CTL_REFUSED, "the node's answer cannot be read");
+}
+
+static int send_file(struct csv_import *in, enum attempt attempt)
 {
     const char *charset = in->charset;
-    const bool is_pinned = !is_dry_run && has(in, CTL_OPTION_PRUNE); /* to what it has shown */
+    /* to what it has shown */
+    const bool is_pinned = attempt == AFTER_DRY_RUN && has(in, CTL_OPTION_PRUNE);
     char type[128];
     char query[CTL_QUERY_MAX + 3 * IMPORT_COLUMNS_MAX], etag[24];
-    struct node_response answer;
     const struct node_request request = { .socket = ctl_socket(in->line),
                                           .route = REQUEST(import_reservations),
                                           .query = query,
@@ -61,7 +116,9 @@ static int send_file(struct csv_import *in, bool is_dry_run)
                                           .body = in->file,
                                           .type = type,
                                           .if_match = is_pinned ? etag : nullptr,
-                                          .file = in->path };
+                                          .file = in->path,
+                                          .wants_bytes = true,
+                                          .may_conflict = attempt == AT_ONCE };
 
     (void)snprintf(etag, sizeof etag, "\"%lld\"", member_number(in->answer, "etag"));
     (void)snprintf(
@@ -70,7 +127,7 @@ static int send_file(struct csv_import *in, bool is_dry_run)
         query,
         sizeof query,
         "dry-run=%s%s%s%s%s%s",
-        is_dry_run ? "yes" : "no",
+        attempt == DRY_RUN ? "yes" : "no",
         has(in, CTL_OPTION_PARTIAL) ? "&partial=yes" : "",
         has(in, CTL_OPTION_UPDATE) ? "&update=yes" : "",
         has(in, CTL_OPTION_PRUNE) ? "&prune=yes" : "",
@@ -83,23 +140,11 @@ static int send_file(struct csv_import *in, bool is_dry_run)
         !url_add_parameter(query, sizeof query, "columns", in->columns)) {
         return ctl_fail(CTL_USAGE, "--columns is too long");
     }
+    forget_answer(in);
 
-    int exit = node_call(&request, nullptr, &answer);
+    const int exit = node_call(&request, nullptr, &in->response);
 
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    json_decref(in->answer);
-    in->answer = json_incref(answer.body);
-    node_response_deinit(&answer);
-
-    const json_t *results = json_object_get(in->answer, "results");
-
-    in->counts = (struct import_counts){};
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        count_row(in, json_array_get(results, i));
-    }
-    return CTL_DONE;
+    return exit != CTL_DONE || in->response.is_conflict ? exit : read_answer(in);
 }
 
 static void print_row_errors(const struct csv_import *in)
@@ -188,7 +233,7 @@ static int finish(const struct csv_import *in, bool is_done)
     if (!ctl_wants_json(in->line)) {
         print_removals(in);
     }
-    return reservation_import_report(in->line, &in->counts, is_done, in->answer);
+    return reservation_import_report(in->line, &in->counts, is_done, in->answer, in->results_text);
 }
 
 static bool would_update_help(const struct csv_import *in)
@@ -203,10 +248,10 @@ static bool would_update_help(const struct csv_import *in)
     return i < json_array_size(results) && !may_update(in);
 }
 
-/* Does a dry run first, because only a successful response has the results of all rows. */
-static int import_file(struct csv_import *in)
+/* Does a dry run first, which says what is refused and what would be removed. */
+static int review_and_import(struct csv_import *in)
 {
-    int exit = send_file(in, true);
+    int exit = send_file(in, DRY_RUN);
 
     if (exit != CTL_DONE || has(in, CTL_OPTION_DRY_RUN)) {
         return exit != CTL_DONE ? exit : finish(in, false);
@@ -230,9 +275,25 @@ static int import_file(struct csv_import *in)
         }
     }
     if (in->counts.n_new + in->counts.n_changed + in->counts.n_removed > 0) {
-        exit = send_file(in, false);
+        exit = send_file(in, AFTER_DRY_RUN);
     }
     return exit != CTL_DONE ? exit : finish(in, true);
+}
+
+/* The node takes all of a file or nothing, and a dry run costs it nearly as much. So that is made
+ * only if there may be something to ask, or to explain. */
+static int import_file(struct csv_import *in)
+{
+    if (has(in, CTL_OPTION_DRY_RUN) || (has(in, CTL_OPTION_PRUNE) && !has(in, CTL_OPTION_YES))) {
+        return review_and_import(in);
+    }
+
+    const int exit = send_file(in, AT_ONCE);
+
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    return in->response.is_conflict ? review_and_import(in) : finish(in, true);
 }
 
 int reservation_import_table(
@@ -241,7 +302,7 @@ int reservation_import_table(
     struct csv_import in = { .line = line, .path = path, .file = text, .columns = columns };
     const int exit = import_file(&in);
 
-    json_decref(in.answer);
+    forget_answer(&in);
     return exit;
 }
 
@@ -285,7 +346,7 @@ static int ask_and_import(const struct ctl_line *line, const char *path, struct 
     if (exit == CTL_DONE) {
         exit = import_file(&in);
     }
-    json_decref(in.answer);
+    forget_answer(&in);
     return exit;
 }
 

@@ -12,6 +12,7 @@
 #include "server/manage/ctl/import/import_file.h"
 #include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/json_out.h"
+#include "server/services/json/long_member.h"
 #include "server/services/json/object.h"
 
 /* Imports reservations like leases: a dry run first, and then the real requests. The node applies
@@ -266,10 +267,14 @@ static void refuse_contradictions(struct import_run *run)
 }
 
 int reservation_import_report(
-    const struct ctl_line *line, const struct import_counts *c, bool is_done, const json_t *answer)
+    const struct ctl_line *line,
+    const struct import_counts *c,
+    bool is_done,
+    const json_t *answer,
+    struct bytes results)
 {
     if (ctl_wants_json(line)) {
-        (void)ctl_print_json(JSON_OBJ(
+        json_auto_t *report = JSON_OBJ(
             J_BOOL("dry_run", !is_done),
             J_INT("imported", c->n_new),
             J_INT("changed", c->n_changed),
@@ -278,8 +283,10 @@ int reservation_import_report(
             J_INT("differing", c->n_differing),
             J_INT("refused", c->n_refused),
             J_VALUE_IF("notes", json_incref(json_object_get(answer, "notes"))),
-            J_VALUE_IF("results", json_incref(json_object_get(answer, "results"))),
-            J_VALUE_IF("undo", json_incref(json_object_get(answer, "undo")))));
+            J_VALUE_IF("undo", json_incref(json_object_get(answer, "undo"))));
+
+        (void)(results.n == 0 ? ctl_print_json(TAKE(report))
+                              : ctl_print_json_text(long_member_join(report, "results", results)));
     } else {
         (void)printf(
             "%s: %u reservations, %u there already, %u refused",
@@ -303,7 +310,7 @@ int reservation_import_report(
 
 static int finish(const struct import_run *run, bool is_done)
 {
-    return reservation_import_report(run->line, &run->counts, is_done, run->done);
+    return reservation_import_report(run->line, &run->counts, is_done, run->done, (struct bytes){});
 }
 
 /* Checks the total against RESERVATIONS_MAX. The node checks each request on its own, and so would

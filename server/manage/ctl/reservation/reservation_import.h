@@ -11,10 +11,14 @@ struct import_counts {
     unsigned n_differing; /* neither applied nor refused */
 };
 
-/* Prints the last line of an import, or its JSON. @answer is the node's for a CSV file, or NULL.
- * Returns the exit code. */
+/* Prints the last line of an import, or its JSON. @answer is the node's for a CSV file, or NULL,
+ * and @results the text of its `results`, or empty. Returns the exit code. */
 [[nodiscard]] int reservation_import_report(
-    const struct ctl_line *line, const struct import_counts *c, bool is_done, const json_t *answer);
+    const struct ctl_line *line,
+    const struct import_counts *c,
+    bool is_done,
+    const json_t *answer,
+    struct bytes results);
 
 /* `lease import rsc FILE`: imports the static leases of a RouterOS export as reservations. Returns
  * the exit code. */
