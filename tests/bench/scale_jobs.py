@@ -154,7 +154,6 @@ def of_both_families(columns):
 
 
 RENAME = command_job("reservation import edited.csv --update", rename_hosts)
-PACK = Job("zstd", lambda site: site.run("zstd", "--single-thread", "--stdout", site.node.database))
 # By the name of a job, the least that its work can cost.
 FLOORS = {
     "sql select * from history --format csv": shell_job("select * from history"),
@@ -162,8 +161,11 @@ FLOORS = {
     "client list": shell_job(of_both_families("hw_address, address, network, renewed_at, hostname") +
                              " union all select hw_address, address, network, null, hostname from reservations"),
     "names list": shell_job("select name, zone, address, target, machine, since, in_dns from names order by zone, name"),
-    "snapshot save backup --force": PACK,
-    "verify": PACK,
+    "snapshot save backup --force": Job("zstd", lambda site: site.run("zstd", "-1", "--single-thread", "-c", site.node.database)),
+    # with the node's settings of SQLite
+    "verify": shell_job("pragma cache_size = -65536; pragma cell_size_check = on; pragma integrity_check;"
+                        "select * from binding where id < 0; select * from dns_record; select * from reservation;"
+                        "select distinct reason from binding where id > 0"),
     RENAME.name: command_job(f"reservation import hosts.csv < {UNRESERVE_ALL}"),
 }
 
