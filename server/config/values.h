@@ -41,6 +41,7 @@ bool values_is_local_endpoint(const char *text);
 
 /* Returns true for 1 to 63 characters a-z, 0-9, '-', '_' and '.'. */
 bool values_is_name(const char *text);
+#define VALUES_NAME_EXPECTED "1 to 63 characters a-z, 0-9, '-', '_', '.'"
 
 /* A valid comment has at most 255 octets of UTF-8, without control characters. All comments from
  * users are checked with values_is_note(). */

@@ -147,12 +147,6 @@ yaml_node_t *walk_item(const struct walk *w, yaml_node_t *node, int i)
     return walk_node(w, node->data.sequence.items.start[i]);
 }
 
-static bool is_null(const yaml_node_t *node)
-{
-    return node->type == YAML_SCALAR_NODE && node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
-           (scalar_is(node, "") || scalar_is(node, "~") || scalar_is(node, "null"));
-}
-
 /* YAML reads [fd00::1] as a list, and [fd00::1]:53 inside a list as a mapping with such a key. */
 static bool is_address_in_brackets(const struct walk *w, const yaml_node_t *node)
 {
@@ -186,7 +180,7 @@ const char *walk_text(struct walk *w, const yaml_node_t *node, const char *expec
             has_advice ? yaml_error_brackets : "");
         return nullptr;
     }
-    if (is_null(node) || node->data.scalar.length == 0) {
+    if (yaml_is_null(node) || node->data.scalar.length == 0) {
         walk_problem(w, node, "the value is missing; expected %s", expected);
         return nullptr;
     }
@@ -231,7 +225,7 @@ struct bytes walk_identifier(struct walk *w, const yaml_node_t *node, enum ident
 /* Describes the type of @node for an error message. */
 static const char *kind_name(const yaml_node_t *node)
 {
-    if (is_null(node)) {
+    if (yaml_is_null(node)) {
         return "nothing";
     }
     switch (node->type) {

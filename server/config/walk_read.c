@@ -91,7 +91,7 @@ WALK_READER(walk_read_name)
     const char *text = walk_text(w, value, "a name");
 
     if (text != nullptr && !values_is_name(text)) {
-        walk_not(w, value, "a name", "1 to 63 characters a-z, 0-9, '-', '_', '.'");
+        walk_not(w, value, "a name", VALUES_NAME_EXPECTED);
     } else if (text != nullptr) {
         *(struct bytes *)walk_member(record, f->offset) = walk_copy_text(w, text);
     }

@@ -180,6 +180,11 @@ void yaml_out_text(struct yaml_out *y, const char *text)
     write_scalar(y, text, !is_plain(text));
 }
 
+void yaml_out_null(struct yaml_out *y)
+{
+    write_scalar(y, "null", false);
+}
+
 void yaml_out_choice(struct yaml_out *y, const char *word)
 {
     write_scalar(y, word, strcmp(word, "yes") != 0 && strcmp(word, "no") != 0 && !is_plain(word));

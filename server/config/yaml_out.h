@@ -28,6 +28,9 @@ void yaml_out_list_end(struct yaml_out *y);
 /* Writes a scalar, which must be valid UTF-8. nullptr counts as an allocation failure. */
 void yaml_out_text(struct yaml_out *y, const char *text);
 
+/* Writes `null`, which is no text. */
+void yaml_out_null(struct yaml_out *y);
+
 /* Writes a key and its text; nothing if @text is nullptr. */
 void yaml_out_pair(struct yaml_out *y, const char *key, const char *text);
 

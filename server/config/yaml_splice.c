@@ -32,7 +32,7 @@ struct cut {
 
 struct yaml_splice {
     char *text; /* ends with a line break */
-    size_t n;
+    size_t n, n_given;
     const char *newline;
     struct yaml_written *written;
     size_t *milestones; /* the offset of every MILESTONEth character; libyaml counts those */
@@ -40,7 +40,7 @@ struct yaml_splice {
     struct cut *cuts;
     size_t n_edits, max_edits, n_cuts, max_cuts;
     struct arena arena;
-    bool allows_shared, has_met_anchor, has_failed;
+    bool allows_shared, ignores_anchors, has_met_anchor, has_failed;
 };
 
 [[gnu::format(printf, 2, 3)]] static const char *format(struct yaml_splice *s, const char *how, ...)
@@ -258,6 +258,14 @@ static size_t end_of(const struct yaml_splice *s, int number)
     return at;
 }
 
+/* Returns the place of the first dash of a list, or of an opening bracket: behind its anchor. */
+static size_t content_of(const struct yaml_splice *s, const yaml_node_t *n)
+{
+    const size_t at = offset_of(s, n->start_mark);
+
+    return s->text[at] == '&' ? next_token(s, skip(s, at, " \t\r\n", false)) : at;
+}
+
 /* An item of a block begins at its dash. */
 static size_t start_of_entry(const struct yaml_splice *s, const yaml_node_t *parent, unsigned i)
 {
@@ -267,15 +275,133 @@ static size_t start_of_entry(const struct yaml_splice *s, const yaml_node_t *par
     if (!is_block(parent)) {
         return offset_of(s, node_of(s, value_at(parent, i))->start_mark);
     }
-    return i == 0 ? offset_of(s, parent->start_mark)
-                  : next_token(s, end_of(s, value_at(parent, i - 1)));
+    return i == 0 ? content_of(s, parent) : next_token(s, end_of(s, value_at(parent, i - 1)));
+}
+
+/* Returns the column of the keys or dashes of a block. */
+static int indent_of(const struct yaml_splice *s, const yaml_node_t *block)
+{
+    if (block->type == YAML_MAPPING_NODE) {
+        return (int)node_of(s, block->data.mapping.pairs.start->key)->start_mark.column;
+    }
+
+    const size_t dash = content_of(s, block);
+
+    return s->text[offset_of(s, block->start_mark)] == '&' ? (int)(dash - before_blanks(s, dash))
+                                                           : (int)block->start_mark.column;
+}
+
+/* Returns the start of the line after entry @i of a block, and after the comments that are indented
+ * below that entry. */
+static size_t below_entry(const struct yaml_splice *s, const yaml_node_t *block, unsigned i)
+{
+    const size_t indent = (size_t)indent_of(s, block);
+    size_t end = next_line(s, end_of(s, value_at(block, i)));
+
+    for (size_t at = end; at < s->n && ends_line(s, at); at = next_line(s, at)) {
+        const size_t first = after_blanks(s, at);
+
+        if (s->text[first] == '#' && first - at <= indent) {
+            break;
+        }
+        end = s->text[first] == '#' ? next_line(s, at) : end;
+    }
+    return end;
+}
+
+/* Returns @node, or 0 if it is an alias or a pair without braces. */
+static int if_own(const struct yaml_splice *s, int node)
+{
+    const yaml_node_t *n = node_of(s, node);
+    const bool is_bare =
+        n->type == YAML_MAPPING_NODE && !is_block(n) && s->text[content_of(s, n)] != '{';
+
+    return is_bare || yaml_written_resolve(s->written, node) != node ? 0 : node;
+}
+
+int yaml_splice_find_own(const struct yaml_splice *s, int mapping, const char *key)
+{
+    const unsigned i = index_of(s, mapping, key);
+
+    return i == ADDED ? 0 : if_own(s, value_at(node_of(s, mapping), i));
+}
+
+int yaml_splice_own_item(const struct yaml_splice *s, int list, unsigned i)
+{
+    return i < yaml_splice_length(s, list) ? if_own(s, value_at(node_of(s, list), i)) : 0;
+}
+
+bool yaml_splice_is_merged(const struct yaml_splice *s, int mapping, const char *key)
+{
+    return find_merged(s, mapping, key) != 0;
+}
+
+bool yaml_splice_is_block(const struct yaml_splice *s, int node)
+{
+    return node_of(s, node) != nullptr && is_block(node_of(s, node));
+}
+
+struct config_position yaml_splice_position(const struct yaml_splice *s, int node)
+{
+    const yaml_node_t *n = node_of(s, node);
+
+    if (n->type == YAML_MAPPING_NODE && is_block(n)) {
+        n = node_of(s, n->data.mapping.pairs.start->key);
+    }
+    return yaml_position(n->start_mark);
+}
+
+struct bytes yaml_splice_lines(const struct yaml_splice *s, int list, unsigned i)
+{
+    const size_t from = before_blanks(s, start_of_entry(s, node_of(s, list), i));
+
+    return bytes_of(s->text + from, below_entry(s, node_of(s, list), i) - from);
 }
 
 /* --- edits --- */
 
+/* Returns @yaml with @newline between its lines, and all but the first indented by @n more. */
+static const char *indented(struct yaml_splice *s, const char *yaml, const char *newline, int n)
+{
+    size_t size = 1;
+
+    for (const char *c = yaml; *c != '\0'; c++) {
+        size += *c == '\n' ? strlen(newline) + (size_t)n : 1;
+    }
+
+    char *text = arena_array(&s->arena, size, 1);
+    char *end = text;
+
+    for (const char *c = yaml; text != nullptr && *c != '\0'; c++) {
+        if (*c != '\n') {
+            *end++ = *c;
+        } else {
+            const size_t blanks = c[1] == '\n' ? 0 : (size_t)n;
+
+            end = (char *)memset(stpcpy(end, newline), ' ', blanks) + blanks;
+        }
+    }
+    return text == nullptr ? "" : text;
+}
+
+/* Returns the whole lines of a new entry of @block. */
+static const char *entry_lines(struct yaml_splice *s, const yaml_node_t *block, const char *yaml)
+{
+    const int indent = indent_of(s, block);
+    const char *dash = block->type == YAML_SEQUENCE_NODE ? "- " : "";
+    const char *lines = indented(s, yaml, s->newline, indent + (int)strlen(dash));
+
+    return format(s, "%*s%s%s%s", indent, "", dash, lines, s->newline);
+}
+
 void yaml_splice_allow_shared(struct yaml_splice *s)
 {
     s->allows_shared = true;
+}
+
+void yaml_splice_ignore_anchors(struct yaml_splice *s)
+{
+    s->ignores_anchors = true;
 }
 
 bool yaml_splice_has_met_anchor(const struct yaml_splice *s)
@@ -288,6 +414,9 @@ static void check_anchors(struct yaml_splice *s, int parent, unsigned i)
 {
     const struct yaml_sharing *sharing = s->written->sharing;
 
+    if (s->ignores_anchors) {
+        return;
+    }
     s->has_met_anchor |= (sharing[parent].is_shared && !(s->allows_shared && i != ADDED)) ||
                          (i != ADDED && sharing[value_at(node_of(s, parent), i)].holds_anchor);
 }
@@ -318,10 +447,20 @@ static void replace_value(struct yaml_splice *s, int parent, unsigned i, const c
     const yaml_node_t *p = node_of(s, parent);
     const yaml_node_t *value = node_of(s, value_at(p, i));
     const size_t from = offset_of(s, value->start_mark);
-    const size_t to = end_of(s, value_at(p, i));
+    const size_t last = end_of(s, value_at(p, i));
+    const size_t to = is_block(value) ? skip(s, last, "\r\n", false) : last; /* with its comments */
 
     check_anchors(s, parent, i);
-    if (p->type == YAML_MAPPING_NODE && (is_block(value) || from >= to)) {
+    if (p->type == YAML_SEQUENCE_NODE && strchr(yaml, '\n') != nullptr) {
+        const size_t line = before_blanks(s, start_of_entry(s, p, i));
+
+        cut(s, parent, line, below_entry(s, p, i), entry_lines(s, p, yaml));
+    } else if (p->type == YAML_MAPPING_NODE && yaml[0] == '\n') {
+        const size_t end = skip(s, to, "\r\n", false); /* after a comment */
+
+        cut(s, parent, end_of(s, p->data.mapping.pairs.start[i].key), to, ":");
+        cut(s, value_at(p, i), end, end, indented(s, yaml, s->newline, indent_of(s, p)));
+    } else if (p->type == YAML_MAPPING_NODE && (is_block(value) || from >= to)) {
         cut(s, parent, end_of(s, p->data.mapping.pairs.start[i].key), to, format(s, ": %s", yaml));
     } else {
         cut(s, parent, from, to, format(s, "%s", yaml));
@@ -334,12 +473,14 @@ void yaml_splice_set(struct yaml_splice *s, int mapping, const char *key, const 
 
     if (!is_type(s, mapping, YAML_MAPPING_NODE)) {
         s->has_failed = true;
-    } else if (yaml == nullptr && find_merged(s, mapping, key) != 0) {
+    } else if (yaml == nullptr && !s->ignores_anchors && find_merged(s, mapping, key) != 0) {
         s->has_met_anchor = true;
     } else if (i != ADDED && yaml != nullptr) {
         replace_value(s, mapping, i, yaml);
-    } else if (i != ADDED || yaml != nullptr) {
-        add_edit(s, mapping, i, yaml == nullptr ? nullptr : format(s, "%s: %s", key, yaml));
+    } else if (yaml != nullptr) {
+        add_edit(s, mapping, i, format(s, "%s:%s%s", key, yaml[0] == '\n' ? "" : " ", yaml));
+    } else if (i != ADDED) {
+        add_edit(s, mapping, i, nullptr);
     }
 }
 
@@ -351,6 +492,33 @@ void yaml_splice_replace(struct yaml_splice *s, int list, unsigned i, const char
         add_edit(s, list, i, nullptr);
     } else {
         replace_value(s, list, i, yaml);
+    }
+}
+
+/* In a block, the comments above item @i stay with it. */
+void yaml_splice_insert(struct yaml_splice *s, int list, unsigned i, const char *yaml)
+{
+    const yaml_node_t *p = node_of(s, list);
+    const unsigned n = yaml_splice_length(s, list);
+
+    if (n == 0 || i > n) {
+        s->has_failed = true;
+        return;
+    }
+    check_anchors(s, list, ADDED);
+    if (i == n) {
+        add_edit(s, list, ADDED, format(s, "%s", yaml));
+    } else if (is_block(p)) { /* the node before a list is its key */
+        const size_t at = i > 0 ? below_entry(s, p, i - 1) : next_line(s, end_of(s, list - 1));
+
+        cut(s, list, at, at, entry_lines(s, p, yaml));
+    } else {
+        const size_t at = start_of_entry(s, p, i);
+        const char *gap = begins_line(s, at)
+                              ? indented(s, "\n", s->newline, (int)(at - before_blanks(s, at)))
+                              : " ";
+
+        cut(s, list, at, at, format(s, "%s,%s", yaml, gap));
     }
 }
 
@@ -437,26 +605,18 @@ void yaml_splice_append(
         }
     } else if (
         !is_type(s, mapping, YAML_MAPPING_NODE) || !is_block(parent) ||
-        (list != 0 &&
+        (list != 0 && !s->ignores_anchors &&
          (s->written->sharing[list].is_shared || index_of(s, mapping, key) == ADDED))) {
         yaml_splice_set(s, mapping, key, format(s, "[%s]", join(s, items, n, ", ")));
     } else {
-        const int indent = (int)parent->start_mark.column + 2;
-        const char *dash = format(s, "%s%*s- ", s->newline, indent, "");
-        const char *lines = format(s, "%s%s", dash, join(s, items, n, dash));
+        const char **lines = (const char **)arena_array(&s->arena, n, sizeof *lines);
 
-        if (list == 0) {
-            add_edit(s, mapping, ADDED, format(s, "%s:%s", key, lines));
-            return;
+        for (size_t i = 0; lines != nullptr && i < n; i++) {
+            lines[i] = indented(s, items[i], "\n", 4);
         }
-
-        const size_t colon =
-            end_of(s, parent->data.mapping.pairs.start[index_of(s, mapping, key)].key);
-        const size_t end = end_of(s, list);
-        const size_t at = skip(s, end, "\r\n", false); /* after a comment */
-
-        cut(s, list, colon, end, ":");
-        cut(s, list, at, at, lines);
+        if (lines != nullptr) {
+            yaml_splice_set(s, mapping, key, format(s, "\n  - %s", join(s, lines, n, "\n  - ")));
+        }
     }
 }
 
@@ -482,9 +642,7 @@ static void leave_empty(struct yaml_splice *s, const struct group *g)
 static void cut_block(struct yaml_splice *s, const struct group *g)
 {
     const unsigned n_entries = count_entries(g->node);
-    const size_t end = next_line(s, end_of(s, g->number));
-    const int indent = (int)g->node->start_mark.column;
-    const char *dash = g->node->type == YAML_SEQUENCE_NODE ? "- " : "";
+    const size_t end = below_entry(s, g->node, n_entries - 1);
 
     for (unsigned k = 0; k < g->n_removed; k++) {
         const unsigned i = g->at[k].index;
@@ -501,11 +659,7 @@ static void cut_block(struct yaml_splice *s, const struct group *g)
         }
     }
     for (unsigned k = g->n_removed; k < g->n; k++) {
-        cut(s,
-            g->number,
-            end,
-            end,
-            format(s, "%*s%s%s%s", indent, "", dash, g->at[k].yaml, s->newline));
+        cut(s, g->number, end, end, entry_lines(s, g->node, g->at[k].yaml));
     }
     if (g->n_removed == n_entries && g->n == g->n_removed) {
         leave_empty(s, g);
@@ -573,7 +727,7 @@ static void cut_flow_end(struct yaml_splice *s, const struct group *g, unsigned 
 
 static void cut_flow(struct yaml_splice *s, const struct group *g)
 {
-    const size_t inside = offset_of(s, g->node->start_mark) + 1;
+    const size_t inside = content_of(s, g->node) + 1;
     unsigned n_before_end = count_entries(g->node); /* up to the last entry that stays */
 
     for (unsigned k = g->n_removed; k-- > 0;) {
@@ -681,12 +835,15 @@ static char *write_text(const struct yaml_splice *s)
     for (const struct cut *c = s->cuts; c < s->cuts + s->n_cuts; at = c++->to) {
         end = stpcpy(mempcpy(end, s->text + at, c->from - at), c->text);
     }
-    memcpy(end, s->text + at, s->n - at + 1);
+    *(char *)mempcpy(end, s->text + at, (s->n_cuts == 0 ? s->n_given : s->n) - at) = '\0';
     return text;
 }
 
-static void destroy(struct yaml_splice *s)
+void yaml_splice_free(struct yaml_splice *s)
 {
+    if (s == nullptr) {
+        return;
+    }
     if (s->written != nullptr) {
         yaml_written_deinit(s->written);
     }
@@ -705,7 +862,7 @@ char *yaml_splice_end(struct yaml_splice *s)
     char *text =
         s->has_failed || s->has_met_anchor || s->arena.is_exhausted ? nullptr : write_text(s);
 
-    destroy(s);
+    yaml_splice_free(s);
     return text;
 }
 
@@ -725,6 +882,7 @@ static bool load(struct yaml_splice *s, struct bytes text)
         return false;
     }
     memcpy(s->text, text.at, text.n);
+    s->n_given = text.n;
     s->n =
         (size_t)(stpcpy(s->text + text.n, text.at[text.n - 1] == '\n' ? "" : s->newline) - s->text);
     if (yaml_text_load_written(bytes_of(s->text, s->n), ignored, written) != 0) {
@@ -749,7 +907,7 @@ struct yaml_splice *yaml_splice_new(struct bytes text)
     }
     arena_init(&s->arena);
     if (!load(s, text)) {
-        destroy(s);
+        yaml_splice_free(s);
         return nullptr;
     }
     return s;

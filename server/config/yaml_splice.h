@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "base/bytes.h"
+#include "server/config/problems.h"
 
 /*
  * Edits a YAML text that a person has written. All that is not edited stays byte for byte, with its
@@ -12,8 +12,9 @@
  *
  * A node is a number, and 0 is none. Lookups always see the text as it was given. Each entry can be
  * edited once, and nothing inside an entry that is replaced or removed. New values are YAML in flow
- * style on one line, like "{a: [1, 2]}". A failure is remembered, and reported by
- * yaml_splice_end(). The caller should parse the result.
+ * style on one line, like "{a: [1, 2]}". Within a block they may be blocks too, written as if their
+ * entry were not indented: an item like "a: 1\nb: 2", and the value of a key like "\n  - x". A
+ * failure is remembered, and reported by yaml_splice_end(). The caller should parse the result.
  *
  * Lookups follow aliases and merge keys to the place where a value is written. An edit fails if it
  * would change what an anchor shares with other places, or take an anchor away.
@@ -30,6 +31,10 @@ struct yaml_splice *yaml_splice_new(struct bytes text);
  * wherever they are used. */
 void yaml_splice_allow_shared(struct yaml_splice *s);
 
+/* Lets no edit fail because of an anchor, for a caller that compares the whole result with what it
+ * should mean. */
+void yaml_splice_ignore_anchors(struct yaml_splice *s);
+
 /* Returns true if an edit has failed because of an anchor. */
 bool yaml_splice_has_met_anchor(const struct yaml_splice *s);
 
@@ -37,6 +42,24 @@ bool yaml_splice_has_met_anchor(const struct yaml_splice *s);
 [[nodiscard]] int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key);
 [[nodiscard]] int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i);
 unsigned yaml_splice_length(const struct yaml_splice *s, int list);
+
+/* Like these, but they return 0 for a value that cannot be edited from within: one that an alias or
+ * a merge key brings, or a pair without braces, as in "[a: 1]". */
+[[nodiscard]] int yaml_splice_find_own(const struct yaml_splice *s, int mapping, const char *key);
+[[nodiscard]] int yaml_splice_own_item(const struct yaml_splice *s, int list, unsigned i);
+
+/* Returns true if the merge key of @mapping has a value for @key, even one that is overridden. */
+bool yaml_splice_is_merged(const struct yaml_splice *s, int mapping, const char *key);
+
+/* Returns true for a list or mapping in block style. */
+bool yaml_splice_is_block(const struct yaml_splice *s, int node);
+
+/* Returns where @node begins. A block mapping begins at its first key. */
+struct config_position yaml_splice_position(const struct yaml_splice *s, int node);
+
+/* Returns the lines of item @i of a block, with the comments that are indented below it. They are
+ * valid as long as @s. */
+struct bytes yaml_splice_lines(const struct yaml_splice *s, int list, unsigned i);
 
 /* Returns the value of a scalar, or "". */
 const char *yaml_splice_text(const struct yaml_splice *s, int node);
@@ -47,8 +70,13 @@ const char *yaml_splice_text(const struct yaml_splice *s, int node);
 /* Gives @key the value @yaml, and adds the key if it is missing. nullptr removes the key. */
 void yaml_splice_set(struct yaml_splice *s, int mapping, const char *key, const char *yaml);
 
-/* Replaces item @i by @yaml. nullptr removes it, with the comments on its lines. */
+/* Replaces item @i by @yaml. nullptr removes it, with the comments on its lines. A block replaces
+ * all of yaml_splice_lines(). */
 void yaml_splice_replace(struct yaml_splice *s, int list, unsigned i, const char *yaml);
+
+/* Adds an item to a list that has some: before item @i, which must stay, or with its length as @i
+ * at its end. */
+void yaml_splice_insert(struct yaml_splice *s, int list, unsigned i, const char *yaml);
 
 /* Appends @n items to the list of @key, which is added if it is missing. Once for each list. */
 void yaml_splice_append(
@@ -61,7 +89,11 @@ typedef void yaml_rewriter(void *data, const char *written, FILE *to);
 void yaml_splice_rewrite(
     struct yaml_splice *s, const char *const *kept, yaml_rewriter *rewrite, void *data);
 
-/* Frees @s. Returns the malloc()ed text, or nullptr when anything failed. */
+/* Frees @s. Returns the malloc()ed text, which ends with a line break if it was edited; or nullptr
+ * when anything failed. */
 char *yaml_splice_end(struct yaml_splice *s);
+
+/* Frees @s, which may be nullptr, without making a text. */
+void yaml_splice_free(struct yaml_splice *s);
 
 #endif

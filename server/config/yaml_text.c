@@ -53,6 +53,17 @@ bool yaml_is_merge_key(const yaml_node_t *key)
            strcmp((const char *)key->data.scalar.value, "<<") == 0;
 }
 
+bool yaml_is_null(const yaml_node_t *node)
+{
+    if (node->type != YAML_SCALAR_NODE || node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
+        return false;
+    }
+
+    const char *text = (const char *)node->data.scalar.value;
+
+    return text[0] == '\0' || strcmp(text, "~") == 0 || strcmp(text, "null") == 0;
+}
+
 int yaml_written_resolve(const struct yaml_written *w, int number)
 {
     return number != 0 && w->sharing[number].target != 0 ? w->sharing[number].target : number;

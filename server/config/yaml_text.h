@@ -56,6 +56,7 @@ void yaml_written_deinit(struct yaml_written *w);
 [[nodiscard]] int yaml_written_resolve(const struct yaml_written *w, int number);
 
 bool yaml_is_merge_key(const yaml_node_t *key);
+bool yaml_is_null(const yaml_node_t *node);
 
 struct config_position yaml_position(yaml_mark_t mark);
 

@@ -61,6 +61,7 @@ COMMANDS = [
     "settings apply network.yaml --force < settings apply other.yaml --force", "settings show", "settings history",
     "?settings diff network.yaml", "?settings radvd vlan-7", "settings address-key",
     "settings rollback 2 --force < settings apply other.yaml --force",
+    "network show vlan-7", "network apply vlan-7 one.yaml < network show vlan-7 > one.yaml", "?network remove vlan-7 --dry-run",
     *(f"?settings export {server}" for server in SERVERS),
     *(f"?import {server} theirs < ?settings export {server} > theirs" for server in SERVERS),
     "?import compare kea leases network.yaml < lease export --format kea > leases",

@@ -243,7 +243,8 @@ def test_a_dead_node_is_replaced(office, install, operations):
     host(office, 4).sh(first.sh(operations.block("--replace 2")))
     assert_cluster(office.machines)
     assert wait_for(lambda: serving(first, 1, 3, 4), 20)
-    operations.all_used("/tool wol")  # it needs RouterOS
+    operations.all_used("/tool wol",  # it needs RouterOS
+                        "leasehold network apply")  # test_playbook.py does this
     assert "ok" in first.sh(install.block("leasehold platform check")).split()
     install.all_used("leasehold.openwrt",  # test_missing_disk.py does this
                      "deploy/container/image.py", "docker compose up", "podman.socket", "docker compose exec",

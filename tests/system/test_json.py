@@ -105,6 +105,9 @@ COMMANDS = [
     ("settings diff", {"from", "to", "same", "diff"}),
     ("settings edit", {"version", "unchanged"}),
     ("settings rollback 1", {"version"}),
+    ("network apply lab {folder}/lab.yaml", {"version", "undo"}),
+    ("network show lab", {"version", "network", "source"}),
+    ("network remove lab", {"version", "undo"}),
     ("settings address-key", REFUSED),  # these networks have no IPv6
     ("settings export kea", {"configuration", "notes"}),
     ("token add x --role read --tokens {folder}/tokens", {"token"}),
@@ -155,6 +158,7 @@ def places(cluster, tmp_path_factory):
     held = client.obtain().yiaddr
     client.close()
     (folder / "hosts.csv").write_text("ip,mac\n192.168.77.21,02:00:00:00:aa:02\n")
+    (folder / "lab.yaml").write_text("subnets: [{subnet: 10.40.0.0/24}]")
     (folder / "leases").write_text("[]")
     (folder / "dns.keys").write_text("key updater { algorithm hmac-sha256; secret YQ==; };")
     (folder / "other.yaml").write_text(network(lease="20m") + "names: {zone: lab.example}\n")

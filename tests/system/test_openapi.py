@@ -12,6 +12,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("getTrust", "409"),  # a damaged certificate: test_trust
              ("deleteBlock", "409"), ("deleteBlock", "412"),  # a block of the settings: test_unblock; a race with their change
+             ("deleteNetwork", "422"),  # one that an address list names: test_one_network
              ("putBlock", "409"),  # a prefix of running clients: test_machines
              ("tryProvider", "409"),  # a limited group during an upgrade: test_limited_roles
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
@@ -55,6 +56,7 @@ WORDS = {"address": "192.168.77.70", "hw-address": MAC, "hostname": "press", "co
 LEASE = {"address": "192.168.77.160", "hw_address": MAC, "expires_at_ms": None, "hostname": "press"}
 RECEIVER = {"ntfy": "http://127.0.0.1:9/dhcp", "only": "critical"}
 PROVIDER = {"issuer": "https://127.0.0.1:9", "client-id": "x", "secret": "y", "roles": {"read": ["staff"]}}
+VLAN = {"subnets": [{"subnet": "10.40.0.0/24"}]}
 NO_ID = "00000000000000ab"
 NEW_ID = "/v1/reservations/00000000000000aa"
 
@@ -352,6 +354,20 @@ REQUESTS = [
     ("GET", "/v1/names/check?zone=lab.example", None, {}, 200),
     ("GET", "/v1/names/check?zone=other.example", None, {}, 404),
     ("GET", "/v1/names/check", None, {}, 400),
+    ("PUT", "/v1/networks/lab?dry-run=yes", VLAN, {}, 200),
+    ("PUT", "/v1/networks/lab", VLAN, {}, 200),
+    ("PUT", "/v1/networks/lab", VLAN, {"If-None-Match": "*"}, 412),
+    ("PUT", "/v1/networks/Lab", VLAN, {}, 400),
+    ("PUT", "/v1/networks/lab", {"subnets": 1}, {}, 422),
+    ("PUT", "/v1/networks/lab", {"subnets": [{"subnet": "10.40.0.0/24", "pools": [{"range": "10.40.0.9-10.40.0.99"}],
+                                              "options": {"routers": "10.9.9.9"}}]}, {}, 409),
+    ("GET", "/v1/networks/lab", None, {}, 200),
+    ("GET", "/v1/networks/nowhere", None, {}, 404),
+    ("DELETE", "/v1/networks/lab", None, {"If-Match": '"1"'}, 412),
+    ("DELETE", "/v1/networks/lab?force=maybe", None, {}, 400),
+    ("DELETE", "/v1/networks/lan", None, {}, 409),
+    ("DELETE", "/v1/networks/lab", None, {}, 200),
+    ("DELETE", "/v1/networks/lab", None, {}, 404),
     ("GET", "/v1/trust", None, {}, 200),
     ("GET", "/v1/join-tokens", None, {}, 200),
     ("POST", "/v1/join-tokens", {"witness": True}, {}, 409),
@@ -402,7 +418,7 @@ def seen_of_the_address_key(node):
     """The leader draws it a moment after the settings have IPv6."""
     path = "/v1/settings/address-key"
     six = network().replace("    subnets:", "    ipv6: {subnets: [{subnet: 'fd77::/64'}]}\n    subnets:")
-    assert ask_for_text(node, "PUT", "/v1/settings", body_of(six))[0] == 200
+    assert ask_for_text(node, "PUT", "/v1/settings", body_of(six), {"If-Match": "*"})[0] == 200
     assert wait_for(lambda: ask_for_text(node, "GET", path)[0] == 200)
     return {check(method, path, *ask_for_text(node, method, path, body_of(body)))
             for method, body in (("GET", None), ("PUT", {"key": "new"}))}

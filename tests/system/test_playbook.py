@@ -1,4 +1,5 @@
-"""The real Ansible declares settings and 500 reservations by the role, and changes nothing on its second run."""
+"""The real Ansible declares settings and 500 reservations by the role, and a VLAN by the play of the manual. A second run
+changes nothing."""
 import os
 import re
 import shutil
@@ -7,6 +8,7 @@ import subprocess
 import pytest
 from commands import do
 from conftest import LEASEHOLD, ROOT, serving
+from office import Page
 
 SETTINGS = """\
 pair-serves-alone: yes
@@ -30,8 +32,8 @@ lab = serving(SETTINGS.replace("77.150", "77.120"), nodes=1)
 
 
 @pytest.fixture
-def play(lab, tmp_path):
-    """Runs the role's last steps on this host, whose commands reach the lab's node. Returns the tasks that changed something,
+def ansible(lab, tmp_path):
+    """Runs a playbook on this host, whose commands reach the lab's node. Returns the tasks that changed something,
     or what the play has said if it fails."""
     shutil.copytree(os.path.join(ROOT, "deploy", "ansible"), tmp_path, dirs_exist_ok=True)
     (tmp_path / "hosts.yml").write_text(
@@ -41,12 +43,20 @@ def play(lab, tmp_path):
     environment = {"PATH": f"{os.path.dirname(LEASEHOLD)}:/usr/bin:/bin", "HOME": str(tmp_path), "LC_ALL": "C.UTF-8",
                    "LEASEHOLD_SOCKET": lab.nodes[1].socket, "ANSIBLE_PIPELINING": "1", "ANSIBLE_REMOTE_TEMP": f"{tmp_path}/tmp"}
 
+    def run(*words):
+        done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", *words], cwd=tmp_path,
+                              env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=200)
+        return done.stdout + done.stderr if done.returncode != 0 else re.findall(r"the (\w+)\] \*+\nchanged:", done.stdout)
+    return run
+
+
+@pytest.fixture
+def play(ansible, tmp_path):
+    """Runs the role's last steps."""
     def run(settings, hosts, *more):
         (tmp_path / "network.yaml").write_text(settings)
         (tmp_path / "hosts.csv").write_text("".join(hosts))
-        done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "site.yml", "--tags", "declare", *more], cwd=tmp_path,
-                              env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=200)
-        return done.stdout + done.stderr if done.returncode != 0 else re.findall(r"the (\w+)\] \*+\nchanged:", done.stdout)
+        return ansible("site.yml", "--tags", "declare", *more)
     return run
 
 
@@ -70,3 +80,13 @@ def test_a_play_declares_settings_and_reservations(lab, play):
     do(lab.nodes[1], "reservation", "set", "10.9.1.1", "--comment", "moved")
     assert "line 2 of the file puts back" in play(harmful, HOSTS[:-1]) and "moved" in reserved()
     assert play(harmful, HOSTS[:-1], "-e", "leasehold_accept=file-outdated") == ["reservations"] and "moved" not in reserved()
+
+
+def test_the_play_of_the_manual_adds_one_vlan(lab, ansible, tmp_path):
+    (tmp_path / "vlan.yml").write_text(Page("guides/OPERATIONS.md").block("leasehold network apply"))
+    before = do(lab.nodes[1], "settings", "show")
+    assert ansible("vlan.yml", "--check") == ["network"] and do(lab.nodes[1], "settings", "show") == before
+    assert ansible("vlan.yml") == ["network"]
+    history = do(lab.nodes[1], "settings", "history")
+    assert do(lab.nodes[1], "settings", "show").startswith(before + "  - name: lab\n    subnets:\n      - subnet: 10.40.0.0/24\n")
+    assert ansible("vlan.yml") == [] and do(lab.nodes[1], "settings", "history") == history

@@ -204,6 +204,14 @@ class Requests:
     def put_settings(self):
         return edit_of(f"{get(self.node, '/v1/settings')['source']}# {self.text}\n")
 
+    def put_network(self):
+        n = chance.randrange(200, 204)
+        return Request((f"spare{n}",), {"boot-file": self.text, "subnets": [{"subnet": f"10.{n}.0.0/24"}]})
+
+    def delete_network(self):
+        spare = re.findall(r"name: (spare\d+)", get(self.node, "/v1/settings")["source"])
+        return Request((chance.choice(spare or ["spare"]),))
+
     def import_leases(self):
         leases = [{"address": f"10.{self.n}.0.{100 + host}", "hw_address": f"{self.holder[:-2]}{host:02x}",
                    "hostname": f"h{host}", "expires_at_ms": int(time.time() + 3600) * 1000} for host in range(10, 16)]

@@ -45,6 +45,10 @@ target_link_libraries(forwarding PUBLIC json PRIVATE flags config dns PkgConfig:
 add_library(renumber_text STATIC networks/renumber_text.c networks/subnet_moves.c)
 target_link_libraries(renumber_text PUBLIC base PRIVATE flags config PkgConfig::JANSSON)
 
+# Reads and edits one network in the text of the settings.
+add_library(network_text STATIC networks/network_text.c networks/yaml_update.c)
+target_link_libraries(network_text PUBLIC base PRIVATE flags config json PkgConfig::JANSSON)
+
 # Embeds the files of the dashboard in the program.
 file(GLOB dashboard_files CONFIGURE_DEPENDS ../dashboard/*.html ../dashboard/*.css ../dashboard/*.js)
 embed(dashboard_files.c HEADER server/manage/admin/dashboard.h LIST dashboard_files COUNT dashboard_n_files NAMES dashboard_names
@@ -188,7 +192,9 @@ add_library(admin STATIC
   networks/link_forecast.c
   networks/map6_route.c
   networks/map_route.c
+  networks/network_history.c
   networks/network_list.c
+  networks/one_network.c
   networks/prefix_list.c
   networks/prefix_value.c
   networks/renumber.c
@@ -290,4 +296,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base history_query io path_values
-  PRIVATE flags api_formats as_yaml backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver renumber_text review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats as_yaml backup config exchange hooks codec dhcp6 forwarding import join leasequery names network_text notify oidc outbound pki receiver renumber_text review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

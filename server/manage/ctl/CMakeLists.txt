@@ -67,6 +67,7 @@ add_library(ctl STATIC
   lease/reach.c
   lease/who.c
   settings/editor.c
+  settings/network.c
   settings/settings.c
   settings/settings_address_key.c
   settings/settings_apply.c

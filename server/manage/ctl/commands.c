@@ -5,6 +5,7 @@
 #include "server/manage/ctl/cluster/account.h"
 #include "server/manage/ctl/common/command.h"
 #include "server/manage/ctl/dns/names.h"
+#include "server/manage/ctl/settings/network.h"
 
 #define OPT(id) CTL_OPTION_##id
 #define OPTIONS(...)                 \
@@ -894,6 +895,36 @@ const struct ctl_command ctl_commands[] = {
                 "one get other addresses than before. --json adds the server DUID.",
         .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_settings_address_key,
+    },
+    {
+        .name = "network show",
+        .arguments = "NETWORK",
+        .text = "print the settings of one network",
+        .more = "The output is a file for leasehold network apply. With --json, the member network has "
+                "the same values.",
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_network_show,
+    },
+    {
+        .name = "network apply",
+        .arguments = "NETWORK FILE",
+        .text = "add one network to the settings, or replace it",
+        .more = "FILE has all keys of the network, as in a network.yaml, in YAML or JSON; - is standard "
+                "input. The rest of the settings stays as it is, with its comments. If the network "
+                "already has these values, the command says unchanged.\n\n"
+                "The change is reviewed like that of leasehold settings apply, and leasehold undo takes "
+                "it back.",
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(ACCEPT), OPT(STRICT)),
+        .run = ctl_network_apply,
+    },
+    {
+        .name = "network remove",
+        .arguments = "NETWORK",
+        .text = "remove one network from the settings",
+        .more = "The change is reviewed like that of leasehold settings apply, and leasehold undo takes "
+                "it back.",
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(FORCE), OPT(ACCEPT), OPT(STRICT)),
+        .run = ctl_network_remove,
     },
 #define X(format, what, ...)                                             \
     {                                                                    \

@@ -35,7 +35,7 @@ static const struct group {
 } groups[] = {
 #define WORDS(...) (const char *const[]){ __VA_ARGS__, nullptr }
     { "clients", WORDS("client", "lease", "reservation", "block", "undo", "who", "events", "sql") },
-    { "networks", WORDS("settings", "import", "names", "lists", "prefix", "probe") },
+    { "networks", WORDS("settings", "network", "import", "names", "lists", "prefix", "probe") },
     { "cluster", WORDS("status", "node", "notify", "snapshot", "upgrade", "recover", "verify") },
     { "access", WORDS("dashboard", "account", "token", "sign-in", "trust") },
     { "host", WORDS("setup", "join", "serve", "platform", "init", "pki", "completion", "help") },

@@ -13,7 +13,8 @@
 
 static void assert_means(const char *text, const char *plain)
 {
-    char *found = yaml_as_json(text), *expected = yaml_as_json(plain);
+    char *found = yaml_as_json(bytes_of_text(text), nullptr),
+         *expected = yaml_as_json(bytes_of_text(plain), nullptr);
 
     assert_non_null(found);
     assert_string_equal(found, expected);

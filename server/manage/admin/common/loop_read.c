@@ -44,3 +44,29 @@ struct call *handler_await(
 {
     return run(request, call_of(CALL_AWAIT, task, input, size), answer);
 }
+
+static bool propose_nothing(struct call *, const struct admin_sources *)
+{
+    return false;
+}
+
+bool handler_catch_up(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { propose_nothing, nullptr };
+    struct call *call = call_new(CALL_PROPOSE);
+
+    if (call == nullptr) {
+        return false;
+    }
+    call->task = &task;
+    call->needs_all_commits = true;
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+
+    const bool is_current = call != nullptr && call->result.outcome == OUTCOME_DONE;
+
+    if (call != nullptr && !is_current) {
+        handler_answer_refusal(answer, call);
+    }
+    (void)call_free(call);
+    return is_current;
+}

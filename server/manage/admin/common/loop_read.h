@@ -20,4 +20,7 @@ struct call *handler_await(
     size_t size,
     struct http_answer *answer);
 
+/* Waits until this node has all that was committed. Returns false with @answer filled in. */
+bool handler_catch_up(const struct http_request *request, struct http_answer *answer);
+
 #endif

@@ -93,6 +93,7 @@ void api_get_settings_version(const struct http_request *request, struct http_an
 /* The origin of uploaded settings. */
 struct origin {
     char file[OUTDATED_NAME_MAX]; /* empty: an edit of the current version */
+    const char *comment;          /* or nullptr */
     struct outdated outdated;
     const struct network_map *rows; /* that come with them, from a backup or moved; or nullptr */
     const struct renumbering *renumbering; /* or nullptr */
@@ -147,6 +148,12 @@ static void explain(struct call *call, const struct admin_sources *sources)
 
 static const struct call_task put_task = { .prepare = prepare, .explain = explain };
 
+/* Only a file is remembered as outdated. */
+static uint64_t undone_since(const struct origin *origin)
+{
+    return origin->file[0] == '\0' ? 0 : origin->outdated.since;
+}
+
 /* Creates the call, with copies of the settings and their text. Returns nullptr when out of
  * memory. */
 static struct call *settings_call(
@@ -158,7 +165,7 @@ static struct call *settings_call(
     struct call *call = call_new(CALL_PROPOSE);
     struct settings_input *input =
         call == nullptr ? nullptr : arena_array(&call->arena, 1, sizeof *input);
-    const char *comment = http_argument(request, "comment");
+    const char *comment = origin->comment;
     char author[HTTP_AUTHOR_MAX];
 
     if (input == nullptr) {
@@ -178,7 +185,7 @@ static struct call *settings_call(
     c->comment = arena_copy(&call->arena, bytes_of_text(comment == nullptr ? "" : comment));
     c->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
     c->file = arena_copy(&call->arena, bytes_of_text(origin->file));
-    c->undone_since = origin->outdated.since;
+    c->undone_since = undone_since(origin);
     call->json = JSON_OBJ(J_VALUE_IF("undoes", json_incref(origin->outdated.undoes)));
     return call->arena.is_exhausted ? call_free(call) : call;
 }
@@ -385,6 +392,13 @@ static bool comment_is_good(const struct http_request *request, struct http_answ
     return false;
 }
 
+static const char *comment_or(const struct http_request *request, const char *otherwise)
+{
+    const char *comment = http_argument(request, "comment");
+
+    return comment != nullptr && comment[0] != '\0' ? comment : otherwise;
+}
+
 void settings_review(
     const struct http_request *request,
     struct http_answer *answer,
@@ -409,14 +423,9 @@ void settings_replace(
     uint64_t version,
     const char *comment)
 {
-    static const struct origin edit = { .file = "" };
-    struct call *call = settings_call(request, settings, version, &edit);
-    struct settings_input *input = call == nullptr ? nullptr : call->input;
+    const struct origin edit = { .comment = comment_or(request, comment) };
 
-    if (input != nullptr && input->command.comment.n == 0) {
-        input->command.comment = arena_copy(&call->arena, bytes_of_text(comment));
-    }
-    handler_answer_change(request, answer, call);
+    handler_answer_change(request, answer, settings_call(request, settings, version, &edit));
 }
 
 /* --- settings that an older version has stored --- */
@@ -673,7 +682,8 @@ static bool passes_review(
 
 struct put_arguments {
     bool is_dry_run, is_strict, is_forced, renumbers;
-    uint64_t version; /* from If-Match; UINT64_MAX: any */
+    uint64_t version;                 /* from If-Match; UINT64_MAX: any */
+    const struct settings_edit *edit; /* nullptr: the caller has sent the text */
 };
 
 static bool read_arguments(
@@ -683,7 +693,7 @@ static bool read_arguments(
         !handler_read_flag(request, answer, "strict", &ret->is_strict) ||
         !handler_read_flag(request, answer, "force", &ret->is_forced) ||
         !handler_read_flag(request, answer, "renumber", &ret->renumbers) ||
-        !handler_read_if_match(request, answer, &ret->version)) {
+        (ret->edit == nullptr && !handler_read_if_match(request, answer, &ret->version))) {
         return false;
     }
     ret->renumbers |= http_argument(request, "renumber") == nullptr;
@@ -698,9 +708,9 @@ static void apply_with_rows(
 {
     const struct change_set set = {
         .settings_version = version,
-        .comment = http_argument(request, "comment"),
+        .comment = origin->comment,
         .settings_file = bytes_of_text(origin->file),
-        .undone_since = origin->outdated.since,
+        .undone_since = undone_since(origin),
     };
     json_t *result = renumbering_apply(request, answer, origin->renumbering, set);
 
@@ -743,11 +753,15 @@ static void put_settings(
     struct put_arguments a,
     const struct renumbering *plan)
 {
-    struct origin origin = { .rows = plan->target, .renumbering = plan };
+    struct origin origin = { .comment =
+                                 comment_or(request, a.edit == nullptr ? nullptr : a.edit->comment),
+                             .outdated.since = a.edit == nullptr ? 0 : a.edit->outdated_since,
+                             .rows = plan->target,
+                             .renumbering = plan };
     json_t *judgement = judge(request, answer, settings, origin.rows);
 
     if (judgement == nullptr || !settings_level_allows(request, answer, settings) ||
-        !find_origin(request, answer, &origin)) {
+        (a.edit == nullptr && !find_origin(request, answer, &origin))) {
         /* the error is in @answer */
     } else if (a.is_dry_run) {
         json_t *row = find_in_force(request);
@@ -772,9 +786,9 @@ static void put_settings(
     json_decref(origin.outdated.undoes);
 }
 
-void api_put_settings(const struct http_request *request, struct http_answer *answer)
+static void put_body(
+    const struct http_request *request, struct http_answer *answer, struct put_arguments a)
 {
-    struct put_arguments a = { .version = UINT64_MAX };
     struct settings_file *settings =
         read_arguments(request, answer, &a) && settings_body_fits(request, answer)
             ? settings_read(request, answer)
@@ -788,6 +802,19 @@ void api_put_settings(const struct http_request *request, struct http_answer *an
     }
     renumbering_deinit(&plan);
     settings = settings_file_free(settings);
+}
+
+void api_put_settings(const struct http_request *request, struct http_answer *answer)
+{
+    put_body(request, answer, (struct put_arguments){ .version = UINT64_MAX });
+}
+
+void settings_put_edit(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_edit *edit)
+{
+    put_body(request, answer, (struct put_arguments){ .version = edit->version, .edit = edit });
 }
 
 void api_get_settings_schema(const struct http_request *, struct http_answer *answer)

@@ -11,6 +11,19 @@ void settings_reapply(
 
 /* The steps of PUT /v1/settings, for a @request whose body is the text of the settings. */
 
+/* How the node has made that text. */
+struct settings_edit {
+    uint64_t version;        /* that it has edited */
+    uint64_t outdated_since; /* as `since` of struct outdated */
+    const char *comment;     /* counts if the request has none */
+};
+
+/* Takes all steps. */
+void settings_put_edit(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_edit *edit);
+
 /* Answers like a dry run, as if the operators' reservations and blocks were those of @rows. */
 void settings_review(
     const struct http_request *request,

@@ -9,6 +9,7 @@
 #include "proto/block_changes.h"
 #include "proto/option/hex.h"
 #include "server/config/values.h"
+#include "server/manage/admin/common/loop_read.h"
 #include "server/manage/admin/common/undo.h"
 #include "server/manage/admin/reservations/block_value.h"
 #include "server/manage/admin/reservations/reservation_json.h"
@@ -168,34 +169,6 @@ static bool take_stored(void *data, unsigned, const struct query_cell *cells)
     return true;
 }
 
-static bool propose_nothing(struct call *, const struct admin_sources *)
-{
-    return false;
-}
-
-/* Waits until this node has all that was committed, or it might miss a change's last parts. Returns
- * false with @answer filled in. */
-static bool catch_up(const struct http_request *request, struct http_answer *answer)
-{
-    static const struct call_task task = { propose_nothing, nullptr };
-    struct call *call = call_new(CALL_PROPOSE);
-
-    if (call == nullptr) {
-        return false;
-    }
-    call->task = &task;
-    call->needs_all_commits = true;
-    call = handler_call(request, call, CALL_WAIT_MS, answer);
-
-    const bool is_current = call != nullptr && call->result.outcome == OUTCOME_DONE;
-
-    if (call != nullptr && !is_current) {
-        handler_answer_refusal(answer, call);
-    }
-    (void)call_free(call);
-    return is_current;
-}
-
 /* Reads the change that has this @number, or an event with it. Returns false with @answer filled
  * in. */
 static bool read_change(
@@ -325,7 +298,7 @@ static bool read_steps(
         if (number <= 0) {
             r->fault = read_values(r, step);
         } else if (
-            (p->change == 0 && !catch_up(request, answer)) ||
+            (p->change == 0 && !handler_catch_up(request, answer)) ||
             !read_change(request, answer, r, number)) {
             return false;
         }

@@ -263,9 +263,8 @@ static CURLcode perform(struct transfer *t)
     return r;
 }
 
-static void print_problems(const json_t *body, const char *file)
+void node_print_places(const json_t *list, const char *file, const char *kind)
 {
-    json_t *list = json_object_get(body, "problems");
     size_t i = 0;
     json_t *p = nullptr;
 
@@ -275,10 +274,10 @@ static void print_problems(const json_t *body, const char *file)
         long long column = json_integer_value(json_object_get(p, "column"));
         char prefix[600];
 
-        if (file[0] == '\0') { /* a generated body: positions would mean nothing */
-            (void)snprintf(prefix, sizeof prefix, "leasehold: ");
+        if (file[0] == '\0' || line == 0) { /* a generated body, or no place in the file */
+            (void)snprintf(prefix, sizeof prefix, "leasehold: %s", kind);
         } else {
-            (void)snprintf(prefix, sizeof prefix, "%.500s:%lld:%lld: ", file, line, column);
+            (void)snprintf(prefix, sizeof prefix, "%.500s:%lld:%lld: %s", file, line, column, kind);
         }
         escape_print_error(prefix, text == nullptr ? "" : text);
     }
@@ -348,7 +347,7 @@ static int refuse(const struct node_response *answer, const char *file)
     char status[64];
 
     if (file != nullptr) {
-        print_problems(answer->body, file);
+        node_print_places(json_object_get(answer->body, "problems"), file, "");
     }
     (void)snprintf(status, sizeof status, "the node answered with status %ld", answer->status);
     escape_print_error("leasehold: ", detail == nullptr ? status : detail);

@@ -71,6 +71,10 @@ enum node_errors { NODE_PRINT_ERRORS, NODE_QUIET };
     const struct node_request *request, const char *file, struct node_response *ret_answer);
 void node_response_deinit(struct node_response *answer);
 
+/* Prints the `problems` or `notes` of a response to standard error, each with its place in @file,
+ * and after the words @kind. */
+void node_print_places(const json_t *list, const char *file, const char *kind);
+
 /* Prints the `harms` and `warnings` of a response to standard error. node_call() does so for a
  * refusal. */
 void node_print_warnings(const json_t *body);

@@ -164,7 +164,7 @@ static bool is_mapping_of(const char *name, const json_t *value)
 static json_t *option_value(const char *name, const char *text)
 {
     const bool is_list = text[0] == '[' && text[strlen(text) - 1] == ']';
-    char *json = is_list || text[0] == '{' ? yaml_as_json(text) : nullptr;
+    char *json = is_list || text[0] == '{' ? yaml_as_json(bytes_of_text(text), nullptr) : nullptr;
     json_t *value = json == nullptr ? nullptr : json_loads(json, JSON_REJECT_DUPLICATES, nullptr);
 
     free(json);

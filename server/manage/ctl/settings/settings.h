@@ -15,14 +15,20 @@
 
 struct settings_put {
     struct bytes text;
-    const char *name;    /* of the file, for messages */
-    const char *file;    /* from ctl_name_file(); nullptr for an edit or a rollback */
+    const char *name; /* of the file, for messages */
+    const char
+        *network;     /* the text is only this network, and an empty one removes it; or nullptr */
+    const char *file; /* from ctl_name_file(); nullptr for an edit or a rollback */
     const char *comment; /* default of --comment; may be nullptr */
     uint64_t version;    /* that must still be active, or SETTINGS_ANY_VERSION */
 };
 
 /* Applies settings to the cluster, or with --dry-run prints their effect. Returns the exit code. */
 [[nodiscard]] int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put);
+
+/* Likewise for the file at @path, which has only @network, or for nullptr all settings. */
+[[nodiscard]] int ctl_apply_file(
+    const struct ctl_line *line, const char *path, const char *network);
 
 /* Prints a dry run of @file: the effect on clients, and the changes undone. Returns true if that
  * needs confirmation. */

@@ -5,6 +5,7 @@
 
 #include "base/own.h"
 #include "server/config/settings_notes.h"
+#include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/find_node.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/output/json_out.h"
@@ -44,18 +45,27 @@ static void print_examples(const json_t *forecast, const char *effect, const cha
     }
 }
 
-/* The notes need no node, so they appear whatever it answers. */
-static void print_notes(struct bytes text, const char *path)
+/* The notes on whole settings need no node, so they appear whatever it answers. */
+static void print_notes(const struct settings_put *put)
 {
-    struct config_problems *problems = calloc(1, sizeof *problems);
+    struct config_problems *problems =
+        put->network != nullptr ? nullptr : calloc(1, sizeof *problems);
     struct settings_file *settings = nullptr;
 
-    if (problems != nullptr && settings_file_parse(text, problems, &settings) == 0 &&
-        settings_notes(settings, text, problems) == 0) {
-        ctl_print_notes(problems, path);
+    if (problems != nullptr && settings_file_parse(put->text, problems, &settings) == 0 &&
+        settings_notes(settings, put->text, problems) == 0) {
+        ctl_print_notes(problems, put->name);
     }
     settings = settings_file_free(settings);
     free(problems);
+}
+
+/* Those on one network depend on the other settings, so they come from the node. */
+static void print_network_notes(const struct settings_put *put, const json_t *answer)
+{
+    if (put->network != nullptr) {
+        node_print_places(json_object_get(answer, "notes"), put->name, "note: ");
+    }
 }
 
 static void print_forecast(const json_t *forecast, const char *begin)
@@ -181,6 +191,8 @@ static int review_interactively(
         return exit;
     }
 
+    print_network_notes(put, answer.body);
+
     bool needs_confirmation = ctl_print_review(answer.body, put->name);
     bool is_refused = line->values[CTL_OPTION_STRICT] != nullptr && node_finds_harm(answer.body);
 
@@ -195,11 +207,13 @@ static int review_interactively(
 
 /* Prints the node's response. @is_reviewed: the user has already seen the dry run. */
 static int print_answer(
-    const struct ctl_line *line, json_t *answer, const char *file, bool is_reviewed)
+    const struct ctl_line *line, json_t *answer, const struct settings_put *put, bool is_reviewed)
 {
+    const char *file = put->name;
     int exit = CTL_DONE;
 
     if (!is_reviewed) {
+        print_network_notes(put, answer);
         node_print_warnings(answer);
     }
     if (line->values[CTL_OPTION_DRY_RUN] == nullptr) {
@@ -218,9 +232,20 @@ static int print_answer(
             review_text_print_moves(answer);
         }
         print_applied(line, answer);
+        if (put->network != nullptr) {
+            ctl_offer_undo(answer);
+        }
     }
     return line->values[CTL_OPTION_STRICT] != nullptr && node_finds_harm(answer) ? CTL_REFUSED
                                                                                  : exit;
+}
+
+static const struct ctl_request *route_of(const struct settings_put *put)
+{
+    if (put->network == nullptr) {
+        return REQUEST(put_settings);
+    }
+    return put->text.n > 0 ? REQUEST(put_network) : REQUEST(delete_network);
 }
 
 int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put)
@@ -234,7 +259,8 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
     struct node_response answer;
     struct node_request request = {
         .socket = ctl_socket(line),
-        .route = REQUEST(put_settings),
+        .route = route_of(put),
+        .values = { put->network },
         .query = query,
         .accept = line->values[CTL_OPTION_ACCEPT],
         .body = put->text,
@@ -249,7 +275,7 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
         return ctl_fail(CTL_USAGE, "--comment: expected at most %d bytes", COMMENT_MAX);
     }
 
-    print_notes(put->text, put->name);
+    print_notes(put);
 
     bool may_prompt = !is_dry && !consent.is_forced && line->values[CTL_OPTION_YES] == nullptr;
     bool is_piped = strcmp(put->name, "-") == 0;
@@ -271,14 +297,13 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
     if (exit != CTL_DONE) {
         return exit;
     }
-    exit = print_answer(line, answer.body, put->name, is_reviewed);
+    exit = print_answer(line, answer.body, put, is_reviewed);
     node_response_deinit(&answer);
     return exit;
 }
 
-int ctl_settings_apply(const struct ctl_line *line)
+int ctl_apply_file(const struct ctl_line *line, const char *path, const char *network)
 {
-    const char *path = line->arguments[0];
     uint8_t *text = nullptr;
     size_t n = 0;
     int exit = CTL_REFUSED;
@@ -293,7 +318,8 @@ int ctl_settings_apply(const struct ctl_line *line)
         const struct settings_put put = {
             .text = bytes_of(text, n),
             .name = path,
-            .file = ctl_name_file(line, path, file),
+            .network = network,
+            .file = network != nullptr ? nullptr : ctl_name_file(line, path, file),
             .version = SETTINGS_ANY_VERSION,
         };
 
@@ -301,6 +327,11 @@ int ctl_settings_apply(const struct ctl_line *line)
     }
     free(text);
     return exit;
+}
+
+int ctl_settings_apply(const struct ctl_line *line)
+{
+    return ctl_apply_file(line, line->arguments[0], nullptr);
 }
 
 int ctl_get_settings_version(const struct ctl_line *line, uint64_t *ret_version)
