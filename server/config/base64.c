@@ -29,6 +29,11 @@ bool base64_decode(const char *text, struct writer *out)
     return true;
 }
 
+void base64_encode(struct bytes b, char *out)
+{
+    (void)EVP_EncodeBlock((uint8_t *)out, b.at, (int)b.n);
+}
+
 bool base64_is_secret(const char *text)
 {
     struct writer nowhere = writer_of(nullptr, 0);

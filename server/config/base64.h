@@ -11,6 +11,11 @@
  */
 bool base64_decode(const char *text, struct writer *out);
 
+/* The room for the encoding of @n octets, with its NUL. */
+#define BASE64_SIZE(n) (((n) + 2) / 3 * 4 + 1)
+
+void base64_encode(struct bytes b, char *out);
+
 /* Returns whether @text is canonical base64 with its padding, and not empty. ldns signs nothing
  * with any other secret. */
 bool base64_is_secret(const char *text);

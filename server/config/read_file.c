@@ -131,14 +131,20 @@ int config_decode_text(uint8_t **text, size_t *n)
     return r;
 }
 
-int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n)
+int config_read_input(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n)
 {
     /* Use dup for standard input: opening /dev/stdin fails if it is a socket or another user's. */
     bool is_input = strcmp(path, "-") == 0;
     int fd = is_input ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : open(path, O_RDONLY | O_CLOEXEC);
+
+    return read_whole(fd, max, ret_text, ret_n);
+}
+
+int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n)
+{
     AUTO_FREE uint8_t *text = nullptr;
     size_t n = 0;
-    int r = read_whole(fd, max, &text, &n);
+    int r = config_read_input(path, max, &text, &n);
 
     if (r != 0) {
         return r;

@@ -11,9 +11,12 @@ constexpr int CONFIG_TEXT_MAX = SETTINGS_MAX;
  * ERR_NOMEM, or a positive errno: EFBIG if it is larger, EISDIR for a directory. */
 [[nodiscard]] int config_read_file(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n);
 
-/* Like config_read_file(), for a text file: converts UTF-16 that has a byte order mark to UTF-8,
- * strips the mark, and converts CR line ends. Also returns EILSEQ for invalid UTF-16. "-" is
- * standard input. */
+/* Like config_read_file(), but "-" is standard input. */
+[[nodiscard]] int config_read_input(
+    const char *path, size_t max, uint8_t **ret_text, size_t *ret_n);
+
+/* Like config_read_input(), for a text file: converts UTF-16 that has a byte order mark to UTF-8,
+ * strips the mark, and converts CR line ends. Also returns EILSEQ for invalid UTF-16. */
 [[nodiscard]] int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n);
 
 /* Applies the conversions of config_read_text() to *@text, which is malloc()ed and may be replaced.

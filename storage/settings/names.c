@@ -161,7 +161,7 @@ bool names_parse_account(struct bytes text, char out[NAMES_ACCOUNT_MAX])
 
     for (size_t i = 0; i < text.n; i++) {
         out[i] = i < n_user ? (char)text.at[i] : ascii_lower((char)text.at[i]);
-        if (text.at[i] <= ' ' || text.at[i] > '~' || strchr("\"\\", out[i]) != nullptr) {
+        if (text.at[i] <= ' ' || text.at[i] > '~' || strchr("\"\\/;{}", out[i]) != nullptr) {
             return false;
         }
     }

@@ -256,4 +256,4 @@ def test_the_recipe_for_windows_applies(office, page):
     lines = office.node.sh(page.block("forward windows"))
     assert '-Name "corp.example" -ChildZoneName "dhcp"' in lines
     assert "-MasterServers 192.168.1.2,192.168.1.3,192.168.1.4 " in lines
-    page.all_used()
+    page.all_used("--account dhcp@", "account: dhcp@")  # test_domain.py has a controller for these

@@ -46,6 +46,15 @@ struct bytes client_name_original(const struct client_name *client, uint8_t buff
     return latin_original(sent_name(client), buffer);
 }
 
+/* Returns true if the client keeps its address record to itself (RFC 4702 3.2), as members of a
+ * domain do. It could not change a name that another account has made, in Samba not even a deleted
+ * one. So this also goes for Windows that has not joined the domain yet. */
+static bool registers_itself(const struct client_name *client)
+{
+    return client->is_in_directory && client->has_fqdn &&
+           (client->fqdn.flags & FQDN_SERVER_UPDATES) == 0;
+}
+
 enum name_wish client_name_wish(
     const struct client_name *client, uint8_t buffer[NAME_LABEL_MAX], struct bytes *ret_label)
 {
@@ -53,7 +62,7 @@ enum name_wish client_name_wish(
     uint8_t spelled[LATIN_NAME_MAX];
 
     *ret_label = bytes_of(nullptr, 0);
-    if (client->has_fqdn && client->fqdn.wants_no_records) {
+    if ((client->has_fqdn && client->fqdn.wants_no_records) || registers_itself(client)) {
         return NAME_WISH_NONE;
     }
     if (name.n == 0) {
@@ -98,7 +107,9 @@ struct bytes client_name_fqdn_option(
     if (!client->has_fqdn) {
         return bytes_of(nullptr, 0);
     }
-    if (label.n > 0) {
+    if (registers_itself(client)) { /* also if its reservation has a name */
+        fqdn_answer(&client->fqdn, bytes_of(nullptr, 0), &w);
+    } else if (label.n > 0) {
         fqdn_answer_with_records(&client->fqdn, label, client->zone, &w);
     } else {
         fqdn_answer(&client->fqdn, given_name(client), &w);

@@ -14,6 +14,7 @@ struct client_name {
     struct bytes host_name;                /* option 12 */
     const struct reservation *reservation; /* may be nullptr */
     struct bytes zone;                     /* empty if the network has no DNS names */
+    bool is_in_directory;                  /* that zone is one of Active Directory */
     uint8_t decoded[FQDN_NAME_MAX];        /* `host_name` may point into it */
 };
 

@@ -22,13 +22,23 @@ target_link_libraries(names PUBLIC zones PRIVATE io)
 # DDNS messages, TSIG keys and single requests; also used by `leasehold names check`.
 pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
 add_library(update STATIC
+  update/account_key.c
   update/ddns_message.c
   update/ddns_target.c
   update/dns_request.c
   update/dynamic_ranges.c
+  update/gss_tsig.c
+  update/handshake.c
+  update/tcp_call.c
   update/tsig_keys.c)
 target_include_directories(update PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(update PUBLIC dns lease base PRIVATE flags config PkgConfig::LDNS)
+target_link_libraries(update PUBLIC dns lease base PRIVATE flags config PkgConfig::LDNS Threads::Threads)
+if(STATIC)
+  target_sources(update PRIVATE update/kerberos_absent.c)
+else()
+  target_sources(update PRIVATE update/kerberos.c)
+  target_link_libraries(update PRIVATE gssapi_krb5 krb5)
+endif()
 
 # The DDNS scheduler. Pure.
 add_library(updater STATIC
@@ -44,6 +54,7 @@ add_library(updates STATIC
   update/confirmer.c
   update/ddns.c
   update/ddns_thread.c
+  update/gss_keys.c
   update/known_targets.c
   update/notices.c
   update/stored_keys.c)

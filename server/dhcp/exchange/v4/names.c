@@ -20,6 +20,7 @@ static void read_name(
     exchange4_read_sent_name(x, e, client);
     client->reservation = e->reservation;
     client->zone = names == nullptr ? bytes_of(nullptr, 0) : names->zone;
+    client->is_in_directory = names != nullptr && names->account.n > 0;
 }
 
 void exchange4_name_to_bind(

@@ -15,6 +15,7 @@ static void read_name(
     client_name_decode(client, x->decoder, x->store);
     client->reservation = requester6_as_host(&e->requester);
     client->zone = names == nullptr ? bytes_of(nullptr, 0) : names->zone;
+    client->is_in_directory = names != nullptr && names->account.n > 0;
 }
 
 /* Stores the reservation's host name as the lease's name, and the client's own name beside it. */

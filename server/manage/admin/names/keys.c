@@ -3,20 +3,31 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/own.h"
 #include "proto/option/text.h"
+#include "server/config/base64.h"
 #include "server/manage/admin/common/secret_call.h"
+#include "server/services/dns/update/account_key.h"
+#include "server/services/dns/update/kerberos.h"
 #include "server/services/dns/update/stored_keys.h"
 #include "server/services/json/object.h"
 #include "storage/settings/names.h"
 
-/* /v1/names/keys: the TSIG keys for DDNS that the cluster keeps for all nodes. */
+/* /v1/names/keys: the TSIG keys for DDNS that the cluster keeps for all nodes, and among them
+ * the secrets of Kerberos accounts. */
 
-static unsigned count_stored(const struct store *s)
+static bool is_account(struct bytes name)
 {
+    return memchr(name.at, '@', name.n) != nullptr;
+}
+
+static unsigned count_stored(const struct store *s, bool with_accounts)
+{
+    const struct cluster_secret *row = nullptr;
     unsigned n = 0;
 
-    for (unsigned at = 0; store_next_secret(s, SECRET_KIND_TSIG, &at) != nullptr;) {
-        n++;
+    for (unsigned at = 0; (row = store_next_secret(s, SECRET_KIND_TSIG, &at)) != nullptr;) {
+        n += with_accounts || !is_account(row->shown);
     }
     return n;
 }
@@ -31,7 +42,8 @@ static bool is_in_settings(const struct store *s, struct bytes name)
     for (unsigned at = 0;
          network_map_has_names(map) &&
          (names = settings_next_names(network_map_settings(map), &at)) != nullptr;) {
-        if (names->n_servers > 0 && !names->is_unsigned && bytes_equal(names->key, name)) {
+        if (names->n_servers > 0 && !names->is_unsigned &&
+            bytes_equal_nocase(names->account.n > 0 ? names->account : names->key, name)) {
             return true;
         }
     }
@@ -73,12 +85,12 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
 {
     const struct change_secrets_command *c = &call->command.change_secrets;
     const struct store *s = sources->store;
-    unsigned n = count_stored(s);
+    unsigned n_new = 0;
 
     for (unsigned i = 0; i < c->n_items; i++) {
-        n += store_secret(s, SECRET_KIND_TSIG, node_text(c->items[i].name)) == nullptr;
+        n_new += store_secret(s, SECRET_KIND_TSIG, node_text(c->items[i].name)) == nullptr;
     }
-    if (n > TSIG_KEYS_MAX) {
+    if (count_stored(s, true) + n_new > TSIG_KEYS_MAX) {
         call->result.outcome = OUTCOME_LIMITED;
         (void)snprintf(
             call->detail,
@@ -87,7 +99,12 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
             TSIG_KEYS_MAX);
         return false;
     }
-    if (n > 1 && is_in_settings(s, bytes_of_text(""))) {
+    if (is_account(c->items[0].shown)) {
+        call->note = kerberos_is_built_in()
+                         ? nullptr
+                         : "this node runs the static program, which has no Kerberos; the updates "
+                           "need a node with the Debian package";
+    } else if (count_stored(s, false) + n_new > 1 && is_in_settings(s, bytes_of_text(""))) {
         call->note = "the cluster has several keys now, and signs with none of them where the "
                      "settings name no key; write `key: NAME` beside `server`";
     }
@@ -140,17 +157,56 @@ static void propose_keys(
     handler_answer_change(request, answer, call);
 }
 
+static const char *text_of(const struct http_request *request, const char *member)
+{
+    return json_string_value(json_object_get(request->object, member));
+}
+
+static const char *read_keytab(const char *account, const char *base64, struct tsig_key *ret_key)
+{
+    const size_t size = strlen(base64) + 1;
+    AUTO_FREE uint8_t *file = malloc(size);
+    struct writer w = writer_of(file, size);
+
+    if (file == nullptr) {
+        return "out of memory";
+    }
+
+    const char *why = base64_decode(base64, &w)
+                          ? account_key_of_keytab(account, writer_done(&w), ret_key)
+                          : "keytab: expected the file in base64";
+
+    explicit_bzero(file, size);
+    return why;
+}
+
+/* Returns why the body has no keys that the cluster can keep, or nullptr. */
+static const char *read_keys(const struct http_request *request, struct tsig_keys *ret_keys)
+{
+    const char *text = text_of(request, "text"), *account = text_of(request, "account");
+    const char *password = text_of(request, "password"), *keytab = text_of(request, "keytab");
+
+    if (account == nullptr && password == nullptr && keytab == nullptr) {
+        tsig_keys_parse(bytes_of_text(text == nullptr ? "" : text), ret_keys);
+        return why_not(ret_keys);
+    }
+    if (account == nullptr || text != nullptr || (password == nullptr) == (keytab == nullptr)) {
+        return "expected either text, or account with one of password and keytab";
+    }
+    ret_keys->n = 1;
+    return keytab != nullptr ? read_keytab(account, keytab, &ret_keys->at[0])
+                             : account_key_of_password(account, password, &ret_keys->at[0]);
+}
+
 void api_add_dns_keys(const struct http_request *request, struct http_answer *answer)
 {
-    const char *text = json_string_value(json_object_get(request->object, "text"));
     struct tsig_keys *keys = malloc(sizeof *keys);
 
     if (keys == nullptr) {
         return;
     }
-    tsig_keys_parse(bytes_of_text(text == nullptr ? "" : text), keys);
 
-    const char *why = why_not(keys);
+    const char *why = read_keys(request, keys);
 
     if (why != nullptr) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, why, nullptr);
@@ -168,8 +224,9 @@ static bool prepare_remove(struct call *call, const struct admin_sources *source
     const char *id = node_text(call->command.change_secrets.items[0].name);
     const struct cluster_secret *row = store_secret(s, SECRET_KIND_TSIG, id);
 
-    if (row != nullptr && (is_in_settings(s, row->shown) ||
-                           (count_stored(s) == 1 && is_in_settings(s, bytes_of_text(""))))) {
+    if (row != nullptr &&
+        (is_in_settings(s, row->shown) || (!is_account(row->shown) && count_stored(s, false) == 1 &&
+                                           is_in_settings(s, bytes_of_text(""))))) {
         call->note = "the settings still use this key; DDNS updates fail until you add it again, "
                      "unless the nodes have it in a file";
     }
@@ -189,10 +246,12 @@ static void explain_remove(struct call *call, const struct admin_sources *)
 void api_remove_dns_key(const struct http_request *request, struct http_answer *answer)
 {
     static const struct call_task task = { prepare_remove, explain_remove };
+    static_assert(NAMES_ACCOUNT_MAX <= TEXT_HOST_NAME_MAX);
     char name[TEXT_HOST_NAME_MAX];
     char id[STORED_KEY_ID_MAX];
 
-    if (!text_parse_domain(request->captures[0], name)) {
+    if (!names_parse_account(bytes_of_text(request->captures[0]), name) &&
+        !text_parse_domain(request->captures[0], name)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected the name of a key", nullptr);
         return;
     }

@@ -13,6 +13,8 @@
 #include "server/manage/admin/names/dns_nodes.h"
 #include "server/manage/admin/status/status.h"
 #include "server/services/dns/update/dns_request.h"
+#include "server/services/dns/update/handshake.h"
+#include "server/services/dns/update/stored_keys.h"
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 #include "storage/names/row.h"
@@ -20,7 +22,7 @@
 
 /*
  * GET /v1/names/check: queries DNS for one name of a zone, at its authoritative servers and at the
- * resolvers that its clients are given.
+ * resolvers that its clients are given. It also tries the zone's account at each server.
  *
  * The servers come from the settings and the cluster, never from the request, so that a caller
  * cannot make the node send packets to hosts of its choice.
@@ -41,6 +43,8 @@ struct asked {
 struct plan {
     char zone[TEXT_HOST_NAME_MAX];
     bool is_known, is_answered; /* the settings have it; the nodes are authoritative */
+    bool has_account, has_secret;
+    struct tsig_key account;
     unsigned n, n_resolvers;
     struct asked at[SERVERS_MAX];
 };
@@ -90,6 +94,8 @@ static void add_authorities(
     struct plan *p = call->input;
 
     p->is_answered = names->n_servers == 0;
+    p->has_account = names->account.n > 0;
+    p->has_secret = p->has_account && stored_key_find(sources->store, names->account, &p->account);
     for (unsigned i = 0; i < names->n_servers; i++) {
         p->at[p->n++] =
             (struct asked){ .kind = SERVER_DDNS, .server = ddns_server_of(&names->servers[i]) };
@@ -271,8 +277,41 @@ static json_t *result_json(
         J_TEXT("server", ddns_server_format(&asked->server, server)),
         J_BOOL("ok", is_right(a, sample)),
         J_TEXT("answer", ddns_result_text(a->result)),
-        J_TEXT_OR_NULL("found", a->has_record ? IP_TEXT(sample->addresses[0]) : other));
+        J_TEXT_OR_NULL("found", a->has_record ? IP_TEXT(sample->addresses[0]) : other),
+        J_NULL("next"));
 }
+
+/* --- the account --- */
+
+/* Signs in at all servers at once, which come first in the plan. */
+static void check_account(const struct plan *p, json_t *results)
+{
+    struct handshake *handshakes[NAMES_SERVERS_MAX] = {};
+    const unsigned n = p->n - p->n_resolvers;
+    char server[DDNS_SERVER_TEXT_MAX];
+
+    for (unsigned i = 0; i < n && p->has_secret; i++) {
+        handshakes[i] = handshake_start(&p->account, &p->at[i].server, -1);
+    }
+    for (unsigned i = 0; i < n; i++) {
+        struct gss_tsig *key = nullptr;
+        const enum ddns_result r = p->has_secret ? handshake_end(handshakes[i], &key) : DDNS_NOKEY;
+
+        (void)gss_tsig_unref(key);
+        (void)json_array_append_new(
+            results,
+            JSON_OBJ(
+                J_TEXT("kind", "account"),
+                J_NULL("node"),
+                J_TEXT("server", ddns_server_format(&p->at[i].server, server)),
+                J_BOOL("ok", r == DDNS_NOERROR),
+                J_TEXT("answer", ddns_result_text(r)),
+                J_NULL("found"),
+                J_TEXT_OR_NULL("next", r == DDNS_NOERROR ? nullptr : ddns_result_advice(r))));
+    }
+}
+
+/* --- the route --- */
 
 static void answer_check(
     const struct http_request *request, struct http_answer *answer, const struct plan *p)
@@ -294,6 +333,9 @@ static void answer_check(
 
     json_t *results = json_array();
 
+    if (p->has_account) {
+        check_account(p, results);
+    }
     if (sample.n > 0) {
         run_queries(p, &sample, queries);
     }
@@ -329,12 +371,13 @@ void api_check_zone(const struct http_request *request, struct http_answer *answ
     }
 
     struct call *call = handler_read(request, &task, &wanted, sizeof wanted, answer);
-    const struct plan *plan = call == nullptr ? nullptr : call->input;
+    struct plan *plan = call == nullptr ? nullptr : call->input;
 
     if (plan != nullptr && !plan->is_known) {
         http_problem(answer, MHD_HTTP_NOT_FOUND, "no network has this zone", nullptr);
     } else if (plan != nullptr) {
         answer_check(request, answer, plan);
+        explicit_bzero(&plan->account, sizeof plan->account);
     }
     (void)call_free(call);
 }

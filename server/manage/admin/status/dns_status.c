@@ -165,6 +165,7 @@ static void alert_of_keys(struct alerts *a, const struct status_dns_problem *p)
     alerts_about(a, p->node, nullptr, p->key);
     if (is_kind(p, NOTICE_KEY_LACKING)) {
         alerts_set_text(a, "reason", p->reason);
+        alerts_set_flag(a, "account", strchr(text_of(p->key), '@') != nullptr);
         alerts_raise(a, ALERT_IS_DNS_KEY_LACKING);
     } else {
         alerts_raise(a, ALERT_IS_DNS_KEYS_EXPOSED);

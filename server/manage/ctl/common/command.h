@@ -110,6 +110,7 @@ enum ctl_exit {
     X(NOTIFY, "notify", 0, "RECEIVER", "who is notified of alerts: a mail address, a URL, or no")         \
     X(SIGN_OUT, "sign-out", 0, nullptr, "end all sessions and links of this node")                           \
     X(ASK, "ask", 0, "ADDRESS", "ask this resolver, 10.0.0.1 or 10.0.0.1:5353")                           \
+    X(DNS_ACCOUNT, "account", 0, "ACCOUNT", "FILE has the keytab or password of this user")               \
     X(AS_WITNESS, "witness", 0, nullptr, "for a node that only stores and votes")                            \
     X(REPLACE, "replace", 0, "NODE", "remove this dead node when the new one runs")                       \
     X(JOIN_FOR, "for", 0, "DURATION", "how long the token is valid, at most 7d (default 1h)")             \

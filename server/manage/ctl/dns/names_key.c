@@ -4,11 +4,12 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "server/config/base64.h"
 #include "server/config/read_file.h"
 #include "server/manage/ctl/api/change.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/dns/names.h"
-#include "server/services/dns/update/tsig_keys.h"
+#include "server/services/dns/update/account_key.h"
 #include "server/services/json/object.h"
 
 /* `leasehold names key`: the TSIG keys for DDNS that the cluster keeps for all nodes. */
@@ -49,22 +50,58 @@ int names_key_store(const struct ctl_line *line, struct bytes text)
     return CTL_DONE;
 }
 
-int ctl_names_key_add(const struct ctl_line *line)
+/* Makes the request's body from the keytab or the password in the file @path. Returns the exit
+ * code. */
+static int make_account_body(const char *account, const char *path, json_t **ret_body)
 {
-    const struct node_request request = { .route = REQUEST(add_dns_keys) };
-    const char *path = line->arguments[0];
-    json_auto_t *body = nullptr;
-    uint8_t *text = nullptr;
+    static char base64[BASE64_SIZE(TSIG_FILE_MAX)];
+    AUTO_FREE uint8_t *file = nullptr;
+    size_t n = 0;
+    int r = config_read_input(path, TSIG_FILE_MAX, &file, &n);
+
+    if (r == 0 && account_is_keytab(bytes_of(file, n))) {
+        base64_encode(bytes_of(file, n), base64);
+        *ret_body = JSON_OBJ(J_TEXT("account", account), J_TEXT("keytab", base64));
+    } else if (r == 0 && config_decode_text(&file, &n) == 0) {
+        struct bytes line = bytes_of(file, 0);
+
+        while (line.n < n && file[line.n] != '\r' && file[line.n] != '\n') {
+            line.n++;
+        }
+        *ret_body = JSON_OBJ(J_TEXT("account", account), J_BYTES("password", line));
+    }
+    if (r != 0) {
+        return ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, TSIG_FILE_MAX));
+    }
+    return *ret_body != nullptr
+               ? CTL_DONE
+               : ctl_fail(CTL_REFUSED, "%s: expected a keytab, or a password in UTF-8", path);
+}
+
+static int make_keys_body(const char *path, json_t **ret_body)
+{
+    AUTO_FREE uint8_t *text = nullptr;
     size_t n = 0;
     const int r = config_read_text(path, TSIG_FILE_MAX, &text, &n);
 
     if (r != 0) {
         return ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, TSIG_FILE_MAX));
     }
+    if (account_is_keytab(bytes_of(text, n))) {
+        return ctl_fail(CTL_USAGE, "%s: this is a keytab; name its user with --account", path);
+    }
+    return make_body(path, bytes_of(text, n), ret_body);
+}
 
-    const int exit = make_body(path, bytes_of(text, n), &body);
+int ctl_names_key_add(const struct ctl_line *line)
+{
+    const struct node_request request = { .route = REQUEST(add_dns_keys) };
+    const char *path = line->arguments[0];
+    json_auto_t *body = nullptr;
+    const char *account = line->values[CTL_OPTION_DNS_ACCOUNT];
+    const int exit =
+        account == nullptr ? make_keys_body(path, &body) : make_account_body(account, path, &body);
 
-    free(text);
     return exit == CTL_DONE ? ctl_change(line, &request, body, "stored for all nodes") : exit;
 }
 

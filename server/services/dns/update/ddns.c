@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/monotonic.h"
 #include "server/services/dns/update/confirmer.h"
+#include "server/services/dns/update/kerberos.h"
 #include "server/services/dns/update/known_targets.h"
 #include "server/services/dns/update/stored_keys.h"
 #include "storage/settings/names.h"
@@ -457,6 +458,9 @@ void ddns_reload(struct ddns *u)
 void ddns_gossip_fill(struct ddns *u, struct gossip *ret_gossip)
 {
     notices_gossip_fill(&u->notices, replica_is_leader(u->config.replica), ret_gossip);
+    for (unsigned i = 0; i < u->n_targets && !kerberos_is_built_in(); i++) {
+        ret_gossip->lacks_kerberos |= u->targets[i]->forward.has_account;
+    }
 }
 
 void ddns_gossip_received(struct ddns *u, uint32_t node, const struct gossip *gossip)

@@ -5,8 +5,11 @@
 #include <ldns/ldns.h>
 
 #include "base/err.h"
+#include "base/own.h"
 #include "base/printable.h"
 #include "base/reader.h"
+#include "proto/option/text.h"
+#include "server/services/dns/update/gss_tsig.h"
 
 constexpr int FUDGE_S = 300; /* RFC 8945 10 */
 constexpr int TSIG_ALGORITHM = 0;
@@ -14,8 +17,15 @@ constexpr int TSIG_MAC = 3;
 constexpr int TSIG_ERROR = 5;
 constexpr int TSIG_BADSIG = 16;
 constexpr int TSIG_BADTIME = 18;
+constexpr int SOA_PRIMARY = 0;
 constexpr int SOA_MAILBOX = 1;
 constexpr int SOA_SERIAL = 2;
+constexpr int ID_AND_FLAGS_SIZE = 4;
+
+/* The TXT record in place of a DHCID has this text, and then the DHCID in hex. */
+#define DHCID_TXT "dhcid="
+constexpr size_t DHCID_TXT_HEX_AT = 1 + sizeof DHCID_TXT - 1; /* after the length octet */
+constexpr size_t DHCID_TXT_SIZE = DHCID_TXT_HEX_AT + 2 * DHCID_SIZE;
 
 struct ddns_packet {
     const struct ddns_message *message;
@@ -106,17 +116,35 @@ static ldns_rr_type type_of(struct ip address)
     return ip_is6(address) ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A;
 }
 
+static ldns_rr_type dhcid_type(const struct ddns_message *m)
+{
+    return m->is_dhcid_in_txt ? LDNS_RR_TYPE_TXT : LDNS_RR_TYPE_DHCID;
+}
+
+static void put_dhcid(struct ddns_packet *p, struct role role)
+{
+    const struct ddns_message *m = p->message;
+    const struct bytes dhcid = bytes_of(m->dhcid, sizeof m->dhcid);
+    char text[DHCID_TXT_SIZE + 1] = " " DHCID_TXT;
+
+    text[0] = DHCID_TXT_SIZE - 1;
+    (void)bytes_format_hex(dhcid, '\0', text + DHCID_TXT_HEX_AT, sizeof text - DHCID_TXT_HEX_AT);
+    put(p, role, dhcid_type(m), m->is_dhcid_in_txt ? bytes_of(text, DHCID_TXT_SIZE) : dhcid);
+}
+
 static ldns_rr_type query_type(const struct ddns_message *m)
 {
     static const ldns_rr_type types[] = {
         [DDNS_QUERY_SOA] = LDNS_RR_TYPE_SOA,
-        [DDNS_QUERY_DHCID] = LDNS_RR_TYPE_DHCID,
         [DDNS_QUERY_TXT] = LDNS_RR_TYPE_TXT,
         [DDNS_QUERY_PTR] = LDNS_RR_TYPE_PTR,
     };
 
     if (!ddns_is_query(m->form)) {
         return LDNS_RR_TYPE_SOA;
+    }
+    if (m->form == DDNS_QUERY_DHCID) {
+        return dhcid_type(m);
     }
     return m->form == DDNS_QUERY_ADDRESS ? type_of(m->addresses[0]) : types[m->form];
 }
@@ -129,7 +157,7 @@ static void put_addresses(
     }
 }
 
-static void put_adoption(struct ddns_packet *p, struct bytes dhcid)
+static void put_adoption(struct ddns_packet *p)
 {
     const struct ddns_message *m = p->message;
     uint8_t text[DDNS_TXT_SIZE] = { DDNS_TXT_SIZE - 1 };
@@ -142,8 +170,8 @@ static void put_adoption(struct ddns_packet *p, struct bytes dhcid)
     if (n_ipv6 == 0 || n_ipv6 == m->n_addresses) {
         put(p, IF_NONE, n_ipv6 == 0 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A, NO_DATA);
     }
-    put(p, IF_NONE, LDNS_RR_TYPE_DHCID, NO_DATA);
-    put(p, ADD, LDNS_RR_TYPE_DHCID, dhcid);
+    put(p, IF_NONE, dhcid_type(m), NO_DATA);
+    put_dhcid(p, ADD);
     if (m->interim_txt[0] != '\0') {
         memcpy(text + 1, m->interim_txt, sizeof text - 1);
         put(p, DELETE_ONE, LDNS_RR_TYPE_TXT, bytes_of(text, sizeof text));
@@ -153,29 +181,32 @@ static void put_adoption(struct ddns_packet *p, struct bytes dhcid)
 static void put_all(struct ddns_packet *p)
 {
     const struct ddns_message *m = p->message;
-    struct bytes dhcid = bytes_of(m->dhcid, sizeof m->dhcid);
 
     put(p, QUESTION, query_type(m), NO_DATA);
     if (m->form == DDNS_NEW) {
         put(p, IF_NONE, LDNS_RR_TYPE_ANY, NO_DATA);
         put_addresses(p, ADD, m->addresses, m->n_addresses);
-        put(p, ADD, LDNS_RR_TYPE_DHCID, dhcid);
+        put_dhcid(p, ADD);
     } else if (m->form == DDNS_EXCHANGE) {
         put(p, IF_SOME, LDNS_RR_TYPE_ANY, NO_DATA);
-        put(p, IF_EXACTLY, LDNS_RR_TYPE_DHCID, dhcid);
+        put_dhcid(p, IF_EXACTLY);
         put_addresses(p, DELETE_ONE, m->stale, m->n_stale);
         put_addresses(p, DELETE_ONE, m->addresses, m->n_addresses); /* so that the TTL changes */
         put_addresses(p, ADD, m->addresses, m->n_addresses);
     } else if (m->form == DDNS_ADOPT) {
-        put_adoption(p, dhcid);
+        put_adoption(p);
     } else if (m->form == DDNS_REMOVE_ADDRESS) {
-        put(p, IF_EXACTLY, LDNS_RR_TYPE_DHCID, dhcid);
+        put_dhcid(p, IF_EXACTLY);
         put_addresses(p, DELETE_ONE, m->addresses, 1);
     } else if (m->form == DDNS_REMOVE_DHCID) {
-        put(p, IF_EXACTLY, LDNS_RR_TYPE_DHCID, dhcid);
+        put_dhcid(p, IF_EXACTLY);
         put(p, IF_NONE, LDNS_RR_TYPE_A, NO_DATA);
         put(p, IF_NONE, LDNS_RR_TYPE_AAAA, NO_DATA);
-        put(p, DELETE_ALL, LDNS_RR_TYPE_DHCID, NO_DATA);
+        if (m->is_dhcid_in_txt) {
+            put_dhcid(p, DELETE_ONE);
+        } else {
+            put(p, DELETE_ALL, LDNS_RR_TYPE_DHCID, NO_DATA);
+        }
     } else if (m->form == DDNS_NEW_PTR) {
         put(p, IF_NONE, LDNS_RR_TYPE_PTR, NO_DATA);
         put(p, ADD, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->target));
@@ -188,6 +219,21 @@ static void put_all(struct ddns_packet *p)
     } else if (m->form == DDNS_REMOVE_PTR) {
         put(p, DELETE_ONE, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->target));
     }
+}
+
+static bool add_gss_tsig(struct ddns_packet *p)
+{
+    const size_t size = p->n_wire + GSS_TSIG_RECORD_MAX;
+    AUTO_FREE uint8_t *wire = malloc(size);
+    struct writer w = writer_of(wire, size);
+
+    if (wire == nullptr || !gss_tsig_sign(p->key.negotiated, ddns_packet_bytes(p), &w)) {
+        return false;
+    }
+    free(p->wire);
+    p->wire = TAKE(wire);
+    p->n_wire = w.n;
+    return true;
 }
 
 int ddns_packet_new(
@@ -213,12 +259,16 @@ int ddns_packet_new(
     if (key != nullptr) {
         p->is_signed = true;
         p->key = *key;
+        p->key.negotiated = gss_tsig_ref(key->negotiated);
+    }
+    if (key != nullptr && key->negotiated == nullptr) {
         p->lacks_memory |=
             ldns_pkt_tsig_sign(p->sent, key->name, key->secret, FUDGE_S, key->algorithm, nullptr) !=
                 LDNS_STATUS_OK ||
             ldns_pkt_tsig(p->sent) == nullptr;
     }
-    if (p->lacks_memory || ldns_pkt2wire(&p->wire, p->sent, &p->n_wire) != LDNS_STATUS_OK) {
+    if (p->lacks_memory || ldns_pkt2wire(&p->wire, p->sent, &p->n_wire) != LDNS_STATUS_OK ||
+        (p->key.negotiated != nullptr && !add_gss_tsig(p))) {
         goto fail;
     }
     *ret_packet = p;
@@ -234,6 +284,7 @@ struct ddns_packet *ddns_packet_free(struct ddns_packet *p)
     if (p != nullptr) {
         ldns_pkt_free(p->sent);
         free(p->wire);
+        (void)gss_tsig_unref(p->key.negotiated);
         explicit_bzero(&p->key, sizeof p->key);
     }
     free(p);
@@ -286,6 +337,10 @@ static uint32_t number_of(const ldns_rr *rr, size_t i)
 
 static bool is_signed(const struct ddns_packet *p, ldns_pkt *got, struct bytes wire)
 {
+    if (p->key.negotiated != nullptr) {
+        return gss_tsig_verify(p->key.negotiated, ddns_packet_bytes(p), wire);
+    }
+
     const ldns_rr *own = ldns_pkt_tsig(p->sent);
     ldns_rr *tsig = ldns_pkt_tsig(got);
     bool is_right =
@@ -296,6 +351,15 @@ static bool is_signed(const struct ddns_packet *p, ldns_pkt *got, struct bytes w
 
     ldns_pkt_set_tsig(got, tsig); /* ldns detaches it, and does not restore it on error */
     return is_right;
+}
+
+/* Returns true if a domain controller has rejected @p by returning it with another RCODE. */
+static bool is_returned(const struct ddns_packet *p, const ldns_pkt *got, struct bytes wire)
+{
+    return p->key.negotiated != nullptr && ldns_pkt_get_rcode(got) != LDNS_RCODE_NOERROR &&
+           bytes_equal(
+               bytes_slice(wire, ID_AND_FLAGS_SIZE, SIZE_MAX),
+               bytes_slice(ddns_packet_bytes(p), ID_AND_FLAGS_SIZE, SIZE_MAX));
 }
 
 static enum ddns_result result_of(const ldns_pkt *got)
@@ -343,6 +407,7 @@ static void find_zone(const struct ddns_message *m, const ldns_rr_list *l, struc
             !is_placeholder(rr)) {
             a->has_zone = true;
             a->zone = zone;
+            a->primary = name_of(field_of(rr, SOA_PRIMARY));
             a->serial = number_of(rr, SOA_SERIAL);
         }
     }
@@ -359,6 +424,23 @@ static void find_interim_txt(const ldns_rr *rr, struct ddns_answer *a)
     }
     if (strspn(interim_txt, "0123456789abcdef") == sizeof interim_txt - 1) {
         memcpy(a->interim_txt, interim_txt, sizeof interim_txt);
+    }
+}
+
+static void find_dhcid_txt(struct bytes text, struct ddns_answer *a)
+{
+    char hex[2 * DHCID_SIZE + 1] = "";
+    uint8_t dhcid[DHCID_SIZE];
+    struct writer w = writer_of(dhcid, sizeof dhcid);
+
+    if (text.at == nullptr || text.n != DHCID_TXT_SIZE ||
+        !bytes_equal(bytes_slice(text, 1, strlen(DHCID_TXT)), bytes_of_text(DHCID_TXT))) {
+        return;
+    }
+    memcpy(hex, text.at + DHCID_TXT_HEX_AT, sizeof hex - 1);
+    if (text_parse_hex(hex, &w) && w.n == sizeof dhcid) {
+        a->has_dhcid = true;
+        memcpy(a->dhcid, dhcid, sizeof dhcid);
     }
 }
 
@@ -386,6 +468,8 @@ static void find_record(const struct ddns_message *m, const ldns_rr *rr, struct 
 
     if (m->form == DDNS_QUERY_TXT) {
         find_interim_txt(rr, a);
+    } else if (m->form == DDNS_QUERY_DHCID && m->is_dhcid_in_txt) {
+        find_dhcid_txt(has_query_type ? data : NO_DATA, a);
     } else if (m->form == DDNS_QUERY_DHCID) {
         a->has_dhcid = has_query_type && data.at != nullptr && data.n == DHCID_SIZE;
         if (a->has_dhcid) {
@@ -432,7 +516,8 @@ static enum ddns_verdict check_response(
         return DDNS_IS_INVALID;
     }
     /* A query's response may be unsigned: not all servers sign it, and it changes no record. */
-    if (p->is_signed && (!is_query || ldns_pkt_tsig(got) != nullptr) && !is_signed(p, got, wire)) {
+    if (p->is_signed && (!is_query || ldns_pkt_tsig(got) != nullptr) &&
+        !is_returned(p, got, wire) && !is_signed(p, got, wire)) {
         if (ddns_result_is_definite(result)) {
             a->result = DDNS_UNSIGNED;
             return DDNS_IS_INVALID;

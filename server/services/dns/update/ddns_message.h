@@ -9,7 +9,8 @@
  * DDNS messages: builds UPDATEs (RFC 2136) with the conflict resolution of RFC 4703, and the
  * queries that go with them, and parses the responses.
  *
- * Converts between plain structs and the wire format, which is signed with TSIG (RFC 8945).
+ * Converts between plain structs and the wire format, which is signed with TSIG (RFC 8945) or
+ * GSS-TSIG (gss_tsig.h).
  */
 enum ddns_form {
     DDNS_QUERY_SOA,
@@ -53,6 +54,7 @@ struct ddns_message {
     struct ip stale[DDNS_STALE_MAX];
     struct dns_name stale_target; /* may be empty */
     uint8_t dhcid[DHCID_SIZE];
+    bool is_dhcid_in_txt; /* a TXT record stands in for the DHCID record, which Samba lacks */
     char
         interim_txt[DDNS_TXT_SIZE]; /* dhcpd's TXT record, which DDNS_ADOPT deletes; may be empty */
     uint32_t ttl;
@@ -75,6 +77,7 @@ struct ddns_answer {
     char interim_txt[DDNS_TXT_SIZE];
     bool has_zone; /* the server is authoritative for the name; `zone` is the apex */
     struct dns_name zone;
+    struct dns_name primary; /* the server that its SOA record names */
     uint32_t serial;
 };
 
@@ -110,7 +113,9 @@ enum ddns_verdict {
 /*
  * Parses @wire as the response to @p, and returns whether it is one. The success or failed
  * prerequisite of a signed UPDATE counts only with a valid TSIG. Errors count without: a server
- * cannot sign with a key that it does not know, and they are retried anyway.
+ * cannot sign with a key that it does not know, and they are retried anyway. Samba and Windows
+ * report a failed prerequisite by returning the request itself, which counts with GSS-TSIG: only
+ * who has seen the request knows its MAC, and could as well forge the answers to queries.
  */
 enum ddns_verdict ddns_read_response(
     const struct ddns_packet *p, struct bytes wire, struct ddns_answer *ret_answer);

@@ -27,6 +27,7 @@ static void fill_upstream(
 
     upstream->n_servers = (uint8_t)n;
     upstream->is_unsigned = names->is_unsigned;
+    upstream->has_account = names->account.n > 0;
     if (key.n > 0) {
         memcpy(upstream->key, key.at, bytes_slice(key, 0, sizeof upstream->key - 1).n);
     }

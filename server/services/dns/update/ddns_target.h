@@ -22,7 +22,9 @@ struct ddns_server {
 struct ddns_upstream {
     uint8_t n_servers; /* 0: no updates */
     bool is_unsigned;
+    bool has_account; /* `key` is a Kerberos account, so the servers are domain controllers */
     char key[TSIG_NAME_MAX]; /* a name for tsig_keys_choose() */
+    uint8_t unused;
     struct ddns_server servers[NAMES_SERVERS_MAX];
 };
 

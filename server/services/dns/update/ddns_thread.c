@@ -14,6 +14,7 @@
 #include "base/monotonic.h"
 #include "base/priority.h"
 #include "server/services/dns/update/dns_request.h"
+#include "server/services/dns/update/gss_keys.h"
 
 /*
  * Signing and sending would take too long for the event loop. The thread uses ldns, because libknot
@@ -26,6 +27,7 @@ constexpr int TRANSACTIONS_MAX = 16 * UPDATER_IN_FLIGHT_MAX; /* each takes a soc
 struct transaction {
     struct updater_request request;
     struct dns_request dns_request;
+    bool is_sent; /* false: it waits for the handshake of its account, and has no socket */
 };
 
 struct ddns_thread {
@@ -38,6 +40,7 @@ struct ddns_thread {
     uint64_t epoch;
     struct updater *updater; /* nullptr during an epoch: it has failed */
     struct tsig_keys *keys;
+    struct gss_keys gss_keys;
     struct dynamic_ranges *ranges;
     struct instant ticked_at;
     struct log_limit refusals;
@@ -141,6 +144,9 @@ static void take_input(struct ddns_thread *t)
         t->keys = o->keys;
         o->keys = nullptr;
     }
+    if (o->compares) { /* an operator may have repaired the account at the controller */
+        gss_keys_retry(&t->gss_keys);
+    }
     if (o->ranges != nullptr) {
         (void)dynamic_ranges_free(t->ranges);
         t->ranges = o->ranges;
@@ -218,33 +224,60 @@ static void log_failure(struct ddns_thread *t, const struct transaction *transac
 static void end_transaction(struct ddns_thread *t, unsigned i)
 {
     struct transaction *transaction = t->transactions[i];
+    const enum ddns_result result = transaction->dns_request.answer.result;
 
     if (!ddns_is_query(transaction->request.message.form)) {
         count(&t->next.counters, transaction);
         log_failure(t, transaction);
+        if (!ddns_result_is_definite(result) && result != DDNS_TIMEOUT) {
+            gss_keys_doubt(&t->gss_keys, &transaction->request.server, now());
+        }
     }
     updater_answer(t->updater, &transaction->request, &transaction->dns_request.answer, now());
     t->transactions[i] = t->transactions[--t->n_transactions];
     t->transactions[t->n_transactions] = transaction;
 }
 
+/* Sends transaction @i, unless it has to wait for a handshake. Queries are not signed for an
+ * account, but wait too, so that a fault shows before the first client needs a name. */
+static void send_transaction(struct ddns_thread *t, unsigned i)
+{
+    struct transaction *transaction = t->transactions[i];
+    const struct updater_request *r = &transaction->request;
+    const struct tsig_key *key = nullptr;
+    enum ddns_result result = DDNS_NOERROR;
+
+    if (!r->upstream->is_unsigned && !tsig_keys_choose(t->keys, r->upstream->key, &key)) {
+        result = DDNS_NOKEY;
+    } else if (key != nullptr && tsig_key_is_account(key)) {
+        if (!gss_keys_get(&t->gss_keys, &key, &r->server, now(), &result)) {
+            return;
+        }
+        key = ddns_is_query(r->message.form) ? nullptr : key;
+    }
+    transaction->is_sent = true;
+    if (result == DDNS_NOERROR) {
+        dns_request_begin(&transaction->dns_request, &r->server, &r->message, key, now());
+    } else {
+        transaction->dns_request = (struct dns_request){ .is_over = true, .answer.result = result };
+    }
+    if (transaction->dns_request.is_over) {
+        end_transaction(t, i);
+    }
+}
+
 static void begin_transactions(struct ddns_thread *t)
 {
+    for (unsigned i = t->n_transactions; i-- > 0;) {
+        if (!t->transactions[i]->is_sent && may_send(t)) {
+            send_transaction(t, i);
+        }
+    }
     while (t->n_transactions < TRANSACTIONS_MAX && may_send(t) &&
            updater_next(t->updater, now(), &t->transactions[t->n_transactions]->request)) {
-        struct transaction *transaction = t->transactions[t->n_transactions++];
-        const struct updater_request *r = &transaction->request;
-        const struct tsig_key *key = nullptr;
-
-        if (r->upstream->is_unsigned || tsig_keys_choose(t->keys, r->upstream->key, &key)) {
-            dns_request_begin(&transaction->dns_request, &r->server, &r->message, key, now());
-        } else {
-            transaction->dns_request =
-                (struct dns_request){ .is_over = true, .answer.result = DDNS_NOKEY };
-        }
-        if (transaction->dns_request.is_over) {
-            end_transaction(t, t->n_transactions - 1);
-        }
+        t->transactions[t->n_transactions]->is_sent = false;
+        t->transactions[t->n_transactions]->dns_request = (struct dns_request){ .fd = -1 };
+        send_transaction(t, t->n_transactions++);
     }
 }
 
@@ -263,6 +296,9 @@ static void wait_and_listen(struct ddns_thread *t)
         (void)eventfd_read(t->wake_fd, &n_wakeups);
     }
     while (n-- > 0) {
+        if (!t->transactions[n]->is_sent) {
+            continue;
+        }
         dns_request_process(&t->transactions[n]->dns_request, fds[n].revents, may_send(t), now());
         if (t->transactions[n]->dns_request.is_over) {
             end_transaction(t, n);
@@ -278,6 +314,7 @@ static void wait_and_listen(struct ddns_thread *t)
     for (;;) {
         wait_and_listen(t);
         take_input(t);
+        gss_keys_tick(&t->gss_keys, now());
         if (t->updater != nullptr && now().ms - t->ticked_at.ms >= TICK_MS / 2) {
             t->ticked_at = now();
             updater_tick(t->updater, t->ticked_at);
@@ -304,6 +341,7 @@ int ddns_thread_new(struct ddns_thread **ret_thread)
         t->transactions[i] = &t->storage[i];
     }
     t->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    t->gss_keys.wake_fd = t->wake_fd;
     if (t->wake_fd < 0 || pthread_create(&thread, nullptr, run, t) != 0) {
         if (t->wake_fd >= 0) {
             (void)close(t->wake_fd);

@@ -43,21 +43,30 @@ void dns_request_end(struct dns_request *e, enum ddns_result result)
     finish(e);
 }
 
-static bool open_socket(struct dns_request *e, int type)
+int dns_request_connect(const struct ddns_server *server, int type)
 {
-    const struct ip *a = &e->server.address;
-    struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(e->server.port) };
+    const struct ip *a = &server->address;
+    struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(server->port) };
     struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = v4.sin_port };
     bool is_v4 = a->n == sizeof v4.sin_addr;
     const void *to = is_v4 ? (const void *)&v4 : (const void *)&v6;
+    const int fd = socket(is_v4 ? AF_INET : AF_INET6, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
     memcpy(&v4.sin_addr, a->at, sizeof v4.sin_addr);
     memcpy(&v6.sin6_addr, a->at, sizeof v6.sin6_addr);
+    if (fd >= 0 && connect(fd, (const struct sockaddr *)to, is_v4 ? sizeof v4 : sizeof v6) != 0 &&
+        errno != EINPROGRESS) {
+        (void)close(fd);
+        return -1;
+    }
+    return fd;
+}
+
+static bool open_socket(struct dns_request *e, int type)
+{
     close_socket(e);
-    e->fd = socket(is_v4 ? AF_INET : AF_INET6, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (e->fd < 0 ||
-        (connect(e->fd, (const struct sockaddr *)to, is_v4 ? sizeof v4 : sizeof v6) != 0 &&
-         errno != EINPROGRESS)) {
+    e->fd = dns_request_connect(&e->server, type);
+    if (e->fd < 0) {
         dns_request_end(e, DDNS_UNREACHABLE);
     }
     return !e->is_over;

@@ -46,4 +46,7 @@ void dns_request_process(struct dns_request *e, short events, bool may_send, str
 /* Ends the request without a response, with the given result. */
 void dns_request_end(struct dns_request *e, enum ddns_result result);
 
+/* Returns a non-blocking socket of @type that has begun to connect to @server, or -1. */
+int dns_request_connect(const struct ddns_server *server, int type);
+
 #endif

@@ -18,6 +18,7 @@ struct scanner {
     unsigned line;
     struct bytes token; /* the current token, unquoted; `at` is nullptr at the end */
     const char *problem;
+    bool takes_accounts;
 };
 
 static bool refuse(struct scanner *s, const char *problem)
@@ -142,7 +143,7 @@ static bool read_name(struct scanner *s, struct tsig_key *key)
         is_valid = name.at[i] > ' ' && name.at[i] < 127 && !is_one_of(name.at[i], "{};\\");
         key->name[i] = ascii_lower((char)name.at[i]);
     }
-    if (!is_valid || !dns_name_make(name, (struct bytes){}, &made)) {
+    if (!is_valid || !(s->takes_accounts || dns_name_make(name, (struct bytes){}, &made))) {
         return refuse(s, "the name of the key is no domain name of at most 253 characters");
     }
     scan(s);
@@ -154,6 +155,7 @@ static bool read_algorithm(struct scanner *s, struct tsig_key *key)
     static const struct {
         const char *written, *sent;
     } known[] = {
+        { TSIG_GSS,                   TSIG_GSS "."                },
         { "hmac-sha256",              "hmac-sha256."              },
         { "hmac-sha512",              "hmac-sha512."              },
         { "hmac-sha1",                "hmac-sha1."                },
@@ -161,7 +163,7 @@ static bool read_algorithm(struct scanner *s, struct tsig_key *key)
         { "hmac-md5.sig-alg.reg.int", "hmac-md5.sig-alg.reg.int." },
     };
 
-    for (unsigned i = 0; i < ARRAY_LENGTH(known); i++) {
+    for (unsigned i = s->takes_accounts ? 0 : 1; i < ARRAY_LENGTH(known); i++) {
         if (is_token(without_dot(s->token), known[i].written)) {
             key->algorithm = known[i].sent;
             key->algorithm_word = known[i].written;
@@ -222,7 +224,7 @@ static bool read_key(struct scanner *s, struct tsig_key *key)
 static const struct tsig_key *find(const struct tsig_keys *k, const char *name)
 {
     for (unsigned i = 0; i < k->n; i++) {
-        if (strcmp(k->at[i].name, name) == 0) {
+        if (bytes_equal_nocase(bytes_of_text(k->at[i].name), bytes_of_text(name))) {
             return &k->at[i];
         }
     }
@@ -254,7 +256,7 @@ void tsig_keys_parse(struct bytes text, struct tsig_keys *ret_keys)
 
 bool tsig_key_parse(struct bytes text, struct tsig_key *ret_key)
 {
-    struct scanner s = { .rest = text };
+    struct scanner s = { .rest = text, .takes_accounts = true };
 
     memset(ret_key, 0, sizeof *ret_key);
     scan(&s);
@@ -266,6 +268,11 @@ const char *tsig_key_format(const struct tsig_key *key, char out[TSIG_STATEMENT_
     (void)snprintf(
         out, TSIG_STATEMENT_MAX, TSIG_STATEMENT, key->name, key->algorithm_word, key->secret);
     return out;
+}
+
+bool tsig_key_is_account(const struct tsig_key *key)
+{
+    return strcmp(key->algorithm, TSIG_GSS ".") == 0;
 }
 
 void tsig_keys_put(struct tsig_keys *k, const struct tsig_key *key)
@@ -309,7 +316,17 @@ bool tsig_keys_choose(const struct tsig_keys *k, const char *name, const struct 
         *ret_key = find(k, name);
         return *ret_key != nullptr;
     }
-    *ret_key = k->n_of_file == 1 || k->n == 1 ? &k->at[0] : nullptr;
+
+    const struct tsig_key *last = nullptr;
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < k->n; i++) {
+        if (!tsig_key_is_account(&k->at[i])) {
+            last = &k->at[i];
+            n++;
+        }
+    }
+    *ret_key = k->n_of_file == 1 ? &k->at[0] : n == 1 ? last : nullptr;
     return *ret_key != nullptr || k->problem[0] == '\0';
 }
 

@@ -34,6 +34,7 @@ enum updater_step {
     DO_FIND_TARGET_DHCID,
     DO_FIND_TARGET_TXT,
     DO_PUT_PTR,
+    DO_FIND_OWN_PTR,
     DO_REMOVE_PTR,
 };
 
@@ -49,6 +50,7 @@ struct updater_entry {
     bool begins_again; /* restart when the response arrives */
     bool is_repeated;  /* this run repeats one that a delayed UPDATE may undo */
     bool uses_twin;
+    bool has_address;    /* DO_FIND_STALE has found it under the name */
     uint8_t n_rounds;    /* restarts because the name changed between two steps */
     uint8_t n_adoptions; /* DO_ADOPT attempts in this round */
     char interim_txt[DDNS_TXT_SIZE];

@@ -25,6 +25,12 @@
  * - another PTR record for the client's address: It is replaced if it points to another client in
  *   the zone or, for a pool address, to a name that does not exist in the zone. Otherwise the new
  *   record is added next to it.
+ *
+ * In Active Directory each name has an owner, and the controller refuses what others send for it.
+ * That stands in for the mark which Windows DHCP does not leave: a name that has the client's
+ * address is adopted if the account may change it. If not, the name and its PTR record are left to
+ * their owner, and the client needs no numbered one. A controller also refuses to delete a record
+ * that does not exist from the name of another owner, so FIND_OWN_PTR precedes REMOVE_PTR.
  */
 constexpr int ROUNDS_MAX = 3;
 constexpr int DHCID_DIGEST = 3; /* offset of the digest, after identifier and digest type */
@@ -46,6 +52,7 @@ static const enum ddns_form forms[] = {
     [DO_FIND_TARGET_DHCID] = DDNS_QUERY_DHCID,
     [DO_FIND_TARGET_TXT] = DDNS_QUERY_TXT,
     [DO_PUT_PTR] = DDNS_PUT_PTR,
+    [DO_FIND_OWN_PTR] = DDNS_QUERY_PTR,
     [DO_REMOVE_PTR] = DDNS_REMOVE_PTR,
 };
 
@@ -58,6 +65,11 @@ bool step_compares(const struct updater_entry *e)
 {
     return e->step == DO_COMPARE_ADDRESS || e->step == DO_COMPARE_DHCID ||
            e->step == DO_COMPARE_PTR;
+}
+
+static bool is_in_directory(const struct updater_entry *e)
+{
+    return e->row.target->forward.has_account;
 }
 
 static bool queries_target(const struct updater_entry *e)
@@ -95,7 +107,7 @@ void step_first(struct updater_entry *e)
 void step_first_reverse(struct updater_entry *e)
 {
     if (!e->row.is_wanted) {
-        e->step = DO_REMOVE_PTR;
+        e->step = is_in_directory(e) ? DO_FIND_OWN_PTR : DO_REMOVE_PTR;
     } else {
         e->step = e->row.dns == NAME_DNS_DONE ? DO_COMPARE_PTR : DO_NEW_PTR;
     }
@@ -237,6 +249,7 @@ void step_message(const struct updater *u, const struct updater_entry *e, struct
         .name = name_in_zone(e, row->label, row->n_label),
         .n_addresses = 1,
         .addresses = { row->address },
+        .is_dhcid_in_txt = is_in_directory(e),
         .ttl = row->ttl,
     };
     if (queries_target(e)) {
@@ -361,6 +374,7 @@ static enum step_result after_query(
     }
     if (e->step == DO_FIND_STALE) {
         find_stale(u, e, a);
+        e->has_address = a->has_record;
         return go_to(e, DO_EXCHANGE);
     }
     if (e->step == DO_FIND_TXT) {
@@ -370,6 +384,9 @@ static enum step_result after_query(
     /* if another owner has this address there, the PTR is theirs too */
     if (e->step == DO_FIND_OWNER) {
         return a->has_record ? STEP_ALL_IS_DONE : STEP_NAME_IS_DONE;
+    }
+    if (e->step == DO_FIND_OWN_PTR) {
+        return a->has_record ? go_to(e, DO_REMOVE_PTR) : STEP_ALL_IS_DONE;
     }
     if (e->step == DO_FIND_PTR) {
         return after_finding_ptr(e, a);
@@ -404,10 +421,17 @@ static enum step_result after_adoption(
         e->interim_txt[0] = '\0'; /* the key may not be allowed to change TXT records */
         return STEP_GOES_ON;
     }
+    /* Samba before 4.21 says SERVFAIL. After another cause, the next comparison tries again. */
+    if (is_in_directory(e) && (a->result == DDNS_REFUSED || a->result == DDNS_SERVFAIL)) {
+        return STEP_ALL_IS_DONE;
+    }
     if (!ddns_result_is_definite(a->result)) {
         return STEP_FAILED;
     }
-    return n_own > 1 && ++e->n_adoptions <= n_own ? STEP_GOES_ON : STEP_IS_TAKEN;
+    if (n_own > 1 && ++e->n_adoptions <= n_own) {
+        return STEP_GOES_ON;
+    }
+    return is_in_directory(e) ? STEP_ALL_IS_DONE : STEP_IS_TAKEN;
 }
 
 static enum step_result after_writing(struct updater_entry *e, const struct ddns_answer *a)
@@ -421,7 +445,13 @@ static enum step_result after_writing(struct updater_entry *e, const struct ddns
         return a->result == DDNS_YXDOMAIN ? go_to(e, DO_FIND_STALE) : STEP_FAILED;
     }
     if (a->result == DDNS_NXRRSET) {
-        return tries_twin(e) ? STEP_GOES_ON : go_to(e, DO_FIND_TXT);
+        if (tries_twin(e)) {
+            return STEP_GOES_ON;
+        }
+        if (is_in_directory(e)) {
+            return e->has_address ? go_to(e, DO_ADOPT) : STEP_IS_TAKEN;
+        }
+        return go_to(e, DO_FIND_TXT);
     }
     return a->result == DDNS_NXDOMAIN ? next_round(e) : STEP_FAILED;
 }
