@@ -28,7 +28,9 @@ struct csv_import {
     /* of the latest response */
     struct node_response response;
     struct bytes results_text;
-    json_t *answer; /* of each of its `results`, only what may be printed */
+    json_t *answer; /* of its `results`, only the removals and those with a `detail` */
+    char *changes;  /* the lines of print_changes() for all of them */
+    size_t changes_size;
     struct import_counts counts;
 };
 
@@ -42,6 +44,7 @@ static void forget_answer(struct csv_import *in)
 {
     node_response_deinit(&in->response);
     json_decref(TAKE(in->answer));
+    free(TAKE(in->changes));
     in->counts = (struct import_counts){};
 }
 
@@ -67,6 +70,28 @@ static void count_row(struct csv_import *in, const json_t *result)
     }
 }
 
+/* Prints a line for each field that differs, with the old and the new value. */
+static void print_changes(FILE *to, const json_t *result)
+{
+    const json_t *changes = json_object_get(result, "changes");
+
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+        char *old = escape_text(member_text(change, "old"));
+        char *new = escape_text(member_text(change, "new"));
+
+        (void)fprintf(
+            to,
+            "line %lld: %s: \"%s\" -> \"%s\"\n",
+            member_number(result, "line"),
+            member_text(change, "field"),
+            old == nullptr ? "?" : old,
+            new == nullptr ? "?" : new);
+        free(old);
+        free(new);
+    }
+}
+
 static json_t *read_result(struct bytes text)
 {
     static const char *const keys[] = { "former", "reservation", nullptr };
@@ -86,19 +111,27 @@ static int read_answer(struct csv_import *in)
     static const char *const keys[] = { "results", nullptr };
     const struct bytes text = bytes_of(in->response.bytes, in->response.n_bytes);
     json_auto_t *results = json_array();
+    FILE *changes = open_memstream(&in->changes, &in->changes_size);
     struct bytes rows, row;
 
+    if (changes == nullptr) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
     in->answer = long_member_split(text, keys, &in->results_text);
 
     bool is_read = json_object_set(in->answer, "results", results) == 0 &&
                    items_open(in->results_text, '[', &rows);
 
     while (is_read && items_next(&rows, &row)) {
-        json_t *result = read_result(row);
+        json_auto_t *result = read_result(row);
+        const bool is_kept =
+            json_object_get(result, "detail") != nullptr || member_is_true(result, "removes");
 
         count_row(in, result);
-        is_read = json_array_append_new(results, result) == 0;
+        print_changes(changes, result);
+        is_read = result != nullptr && (!is_kept || json_array_append(results, result) == 0);
     }
+    is_read = fclose(changes) == 0 && is_read;
     return is_read ? CTL_DONE : ctl_fail(CTL_REFUSED, "the node's answer cannot be read");
 }
 
@@ -178,28 +211,6 @@ static void print_row_errors(const struct csv_import *in)
     }
 }
 
-/* Prints a line for each field that differs, with the old and the new value. */
-static void print_changes(FILE *to, const json_t *result)
-{
-    const json_t *changes = json_object_get(result, "changes");
-
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *change = json_array_get(changes, i);
-        char *old = escape_text(member_text(change, "old"));
-        char *new = escape_text(member_text(change, "new"));
-
-        (void)fprintf(
-            to,
-            "line %lld: %s: \"%s\" -> \"%s\"\n",
-            member_number(result, "line"),
-            member_text(change, "field"),
-            old == nullptr ? "?" : old,
-            new == nullptr ? "?" : new);
-        free(old);
-        free(new);
-    }
-}
-
 static void print_removals(const struct csv_import *in)
 {
     const json_t *results = json_object_get(in->answer, "results");
@@ -224,28 +235,12 @@ static bool may_update(const struct csv_import *in)
 
 static int finish(const struct csv_import *in, bool is_done)
 {
-    const json_t *results = json_object_get(in->answer, "results");
-
     print_row_errors(in);
-    for (size_t i = 0; !ctl_wants_json(in->line) && i < json_array_size(results); i++) {
-        print_changes(may_update(in) ? stdout : stderr, json_array_get(results, i));
-    }
     if (!ctl_wants_json(in->line)) {
+        (void)fputs(in->changes, may_update(in) ? stdout : stderr);
         print_removals(in);
     }
     return reservation_import_report(in->line, &in->counts, is_done, in->answer, in->results_text);
-}
-
-static bool would_update_help(const struct csv_import *in)
-{
-    const json_t *results = json_object_get(in->answer, "results");
-    size_t i = 0;
-
-    while (i < json_array_size(results) &&
-           json_object_get(json_array_get(results, i), "changes") == nullptr) {
-        i++;
-    }
-    return i < json_array_size(results) && !may_update(in);
 }
 
 /* Does a dry run first, which says what is refused and what would be removed. */
@@ -261,7 +256,7 @@ static int review_and_import(struct csv_import *in)
         return ctl_fail(
             CTL_REFUSED,
             "nothing is imported; next step: %scorrect or remove these rows%s",
-            would_update_help(in) ? "apply the differences with --update, " : "",
+            in->changes_size > 0 && !may_update(in) ? "apply the differences with --update, " : "",
             has(in, CTL_OPTION_PRUNE) ? "" : ", or import the others with --partial");
     }
     if (in->counts.n_removed > 0 && !has(in, CTL_OPTION_YES)) {
