@@ -240,7 +240,7 @@ def test_a_dns_server_is_kept_up_to_date_also_with_a_node_down(office, page, kin
     zones = {"office.example": empty_zone("office.example"), "1.168.192.in-addr.arpa": new_zone}
     server = start_server(kind, (office.lab, office.dns_host, "192.168.1.54"), lines, zones)
     try:
-        node.sh(page.block("names key add") + "leasehold names sync")
+        node.sh(page.block("names key add dns.keys") + "leasehold names sync")
         assert wait_for(lambda: node.try_(page.block("leasehold names check\n")) == 0, 3 * PATIENCE_S), node.log()
         assert has_laptop(office, server, "office.example"), server.text()
     finally:
