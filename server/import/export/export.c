@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/own.h"
 #include "base/pasted.h"
 #include "base/printable.h"
@@ -186,21 +187,13 @@ static void note_names(struct plan *p, const struct settings *settings)
 static void give_domain(struct plan *p, const struct settings *settings, struct network *n)
 {
     const struct names_settings *names = settings_names(settings, n);
-    struct option_value *all = nullptr;
 
     if (names == nullptr || settings_option_in(n->options, OPTION_DOMAIN_NAME) != nullptr ||
         settings_option_in(settings->options, OPTION_DOMAIN_NAME) != nullptr) {
         return;
     }
-    all = arena_array(&p->arena, n->options.n + 1u, sizeof *all);
-    if (all == nullptr) {
-        return;
-    }
-    for (unsigned i = 0; i < n->options.n; i++) {
-        all[i] = n->options.at[i];
-    }
-    all[n->options.n] = (struct option_value){ .code = OPTION_DOMAIN_NAME, .value = names->zone };
-    n->options = (struct option_list){ n->options.n + 1, all };
+    export_put_option(
+        p, &n->options, (struct option_value){ .code = OPTION_DOMAIN_NAME, .value = names->zone });
 }
 
 /* --- IPv6 --- */
@@ -293,6 +286,23 @@ const struct settings *export_prepare(
 }
 
 /* --- options --- */
+
+void export_put_option(struct plan *p, struct option_list *list, struct option_value option)
+{
+    struct option_value *all = arena_array(&p->arena, list->n + 1u, sizeof *all);
+    unsigned n = 0;
+
+    if (all == nullptr) {
+        return;
+    }
+    FOREACH(o, list->at, list->n) {
+        if (o->code != option.code) {
+            all[n++] = *o;
+        }
+    }
+    all[n++] = option;
+    *list = (struct option_list){ n, all };
+}
 
 bool export_is_plain(const struct option_spec *spec)
 {

@@ -94,6 +94,9 @@ const struct settings *export_prepare(
 
 /* --- options --- */
 
+/* Replaces @list by a copy that has @option, in place of any other with its code. */
+void export_put_option(struct plan *p, struct option_list *list, struct option_value option);
+
 /* Returns true if the other servers know the option by name, as a list of plain values. Such
  * options are exported in readable form, and all others as octets. */
 bool export_is_plain(const struct option_spec *spec);

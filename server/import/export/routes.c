@@ -34,22 +34,15 @@ static void complete(struct plan *p, struct option_list *own, struct in_force f)
 
     const size_t size = f.routes->value.n + CLASSLESS_DEFAULT_SIZE;
     uint8_t *octets = arena_alloc(&p->arena, size);
-    struct option_value *all = arena_array(&p->arena, own->n + 1u, sizeof *all);
     struct writer out = writer_of(octets, size);
-    unsigned n = 0;
+    struct option_value routes = *f.routes;
 
-    if (octets == nullptr || all == nullptr) {
+    if (octets == nullptr) {
         return;
     }
-    FOREACH(o, own->at, own->n) {
-        if (o->code != OPTION_CLASSLESS_ROUTES) {
-            all[n++] = *o;
-        }
-    }
-    classless_complete(f.routes->value, f.routers->value, &out);
-    all[n] = *f.routes;
-    all[n].value = writer_done(&out);
-    *own = (struct option_list){ n + 1, all };
+    classless_complete(routes.value, f.routers->value, &out);
+    routes.value = writer_done(&out);
+    export_put_option(p, own, routes);
 }
 
 /* The same for a scope within a subnet, unless it inherits both options from @outer. */

@@ -1,6 +1,7 @@
 #ifndef SERVER_POLICY_V4_CHOOSE_H
 #define SERVER_POLICY_V4_CHOOSE_H
 
+#include "proto/dhcp/classless.h"
 #include "proto/dhcp/request.h"
 #include "proto/option/value.h"
 #include "server/dhcp/policy/scopes.h"
@@ -28,7 +29,7 @@ struct choice {
     bool has_own_vendor_options; /* a reservation or a class of the client sets option 43 */
     struct boot_settings boot;
     uint8_t mask[4], broadcast[4];
-    uint8_t routes[OPTION_VALUE_MAX + 5]; /* with room for a default route */
+    uint8_t routes[OPTION_VALUE_MAX + CLASSLESS_DEFAULT_SIZE];
 };
 
 /* Collects the options and boot fields from all scopes of the client, the most specific first. */
