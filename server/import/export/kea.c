@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "server/dhcp/policy/classify.h"
 #include "server/import/export/kea_parts.h"
 #include "server/import/plan/option_items.h"
@@ -150,6 +151,34 @@ void to_kea_set_global_hosts(json_t *top, const struct settings *s, json_t *host
     to_kea_set_list(top, "reservations", hosts_take);
 }
 
+static bool has_family(const struct network *n, bool is_ipv6)
+{
+    return is_ipv6 ? n->ipv6.is_on : n->n_subnets > 0;
+}
+
+void to_kea_set_probation(struct plan *p, json_t *top, const struct settings *s, bool is_ipv6)
+{
+    uint32_t longest = 0;
+
+    FOREACH(n, s->networks, s->n_networks) {
+        if (has_family(n, is_ipv6) && n->probation.value > longest) {
+            longest = n->probation.value;
+        }
+    }
+    FOREACH(n, s->networks, s->n_networks) {
+        if (has_family(n, is_ipv6) && n->probation.value < longest) {
+            plan_note(
+                p,
+                PLAN_CHANGED,
+                0,
+                "the probation of the network %.*s: Kea has one for all networks, which is %s",
+                BYTES_ARG(n->name),
+                plan_duration(p, longest));
+        }
+    }
+    (void)json_object_set_new(top, "decline-probation-period", json_integer(longest));
+}
+
 /* Collects the classes that reservations name. Returns true if two reservations share an
  * address. */
 static bool read_reservations(struct kea_export *e)
@@ -198,6 +227,7 @@ static json_t *write_all(struct kea_export *e)
         (void)json_object_set_new(dhcp4, "echo-client-id", json_false());
     }
     to_kea_set_times(dhcp4, &e->usual, nullptr);
+    to_kea_set_probation(e->plan, dhcp4, s, false);
     to_kea_set_boot(e->plan, dhcp4, &s->boot);
     for (unsigned i = 0; i < s->options.n; i++) {
         to_kea_add_option(e->plan, options, &s->options.at[i]);

@@ -460,6 +460,7 @@ char *export_kea6(struct plan *notes, const struct settings *settings)
     if (settings->server_duid.n > 0) {
         set_server_id(notes, dhcp6, settings->server_duid);
     }
+    to_kea_set_probation(notes, dhcp6, settings, true);
     to_kea_set_list(dhcp6, "option-data", write_options(notes, settings->options6));
     write_classes(&e);
     for (unsigned i = 0; i < settings->n_networks; i++) {

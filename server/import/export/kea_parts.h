@@ -64,6 +64,9 @@ json_t *to_kea_write_reservations(struct kea_export *e, const struct subnet *s);
 /* Sets the global reservations of either family, and makes Kea consult them. */
 void to_kea_set_global_hosts(json_t *top, const struct settings *s, json_t *hosts_take);
 
+/* Sets the quarantine time, of which Kea has one for all networks of a family: the longest. */
+void to_kea_set_probation(struct plan *p, json_t *top, const struct settings *s, bool is_ipv6);
+
 json_t *to_kea_write_network(struct kea_export *e, const struct network *n);
 
 #endif

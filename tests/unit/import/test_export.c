@@ -166,13 +166,13 @@ TEST(global_reservations_are_written_once_for_each_server)
         "- {hw-address: \"02:00:00:00:00:01\", hostname: roamer}\n"
         "- {hw-address: [\"02:00:00:00:00:02\", \"02:00:00:00:00:03\"], hostname: laptop,\n"
         "   duid: \"00:03:00:01:02:00:00:00:00:09\"}\n"
-        "- {interface-id: olt1, hostname: line}\n";
+        "- {interface-id: olt1, hostname: dsl-line}\n";
     static const char *const formats[] = { "kea", "dhcpd", "dnsmasq" };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(formats); i++) {
         assert_int_equal(count_word(formats[i], yaml, "roamer"), 1);
         assert_int_equal(count_word(formats[i], yaml, "02:00:00:00:00:03"), 1);
-        assert_int_equal(count_word(formats[i], yaml, "line"), 0);
+        assert_int_equal(count_word(formats[i], yaml, "dsl-line"), 0);
     }
     assert_int_equal(count_word("kea", yaml, "\"reservations-global\": true"), 1);
 }
@@ -379,4 +379,31 @@ TEST(classless_routes_get_the_default_route_that_the_nodes_add)
         "  options: {classless-static-routes: ['10.5.0.0/16 10.0.0.9']}}]\n",
         &n_told));
     assert_int_equal(n_told, 1);
+}
+
+TEST(kea_gets_the_longest_probation_of_each_family)
+{
+    static const char yaml[] = "networks:\n"
+                               "- {name: a, probation: 10m, subnets: [{subnet: 10.0.0.0/24}]}\n"
+                               "- {name: b, probation: 2h, subnets: [{subnet: 10.1.0.0/24}]}\n"
+                               "- {name: c, probation: 3h, ipv6: {}}\n";
+    static struct config_problems problems;
+    CLEANUP(settings_file_freep) struct settings_file *settings = nullptr;
+    CLEANUP(plan_freep) struct plan *notes = nullptr;
+
+    assert_int_equal(settings_file_parse(bytes_of_text(yaml), &problems, &settings), 0);
+    assert_int_equal(plan_new(&notes), 0);
+
+    AUTO_FREE char *four = export_kea(notes, &settings->value);
+
+    assert_non_null(strstr(four, "\"decline-probation-period\": 7200,"));
+    assert_int_equal(notes->n_notes[PLAN_CHANGED], 1);
+    for (const struct plan_note *n = notes->notes; n != nullptr; n = n->next) {
+        assert_true(
+            n->kind != PLAN_CHANGED || strstr(n->text, "probation of the network a:") != nullptr);
+    }
+
+    AUTO_FREE char *six = export_kea6(notes, &settings->value);
+
+    assert_non_null(strstr(six, "\"decline-probation-period\": 10800,"));
 }
