@@ -5,7 +5,7 @@ Kea 2.2 has no free commands for reservations and subnets, so ours follow Kea's 
 address, without their applications' pages and background jobs.
 - devon-mar/netbox-kea (baa0e67): status, subnets, every lease search, pages, and deleting a lease, in IPv4 and IPv6.
 - netbox-kea-ng, marcinpsk/netbox-kea (9c21e4e): leases, subnets, statistics, and listing, adding, editing and deleting
-  reservations, in IPv4 and IPv6.
+  reservations, in IPv4 and IPv6. Version 3.15.3 did the same with one node, and also its catalogue and its `persist`.
 - Foreman's provider, theforeman/smart-proxy pull request 949 (51e195c): loading subnets, and adding and deleting a
   reservation with its boot file.
 - NetAlertX, plugin KEALSS (ac79630): importing the IPv4 leases as devices.
@@ -341,6 +341,11 @@ def test_exports_for_kea_have_the_ids_of_its_api(node):
         leases = ask(node, f"lease{family}-get-all", family=family)["leases"]
         listed = {(lease["ip-address"], lease["subnet-id"]) for lease in leases}
         assert listed <= {(row["address"], int(row["subnet_id"])) for row in rows}
+
+
+def test_config_write_succeeds_unless_it_names_a_file(node):
+    assert "stored at once" in ask(node, "config-write")
+    assert "'filename'" in ask(node, "config-write", {"filename": "kea.json"}, 1)
 
 
 def test_other_commands_name_our_way(node):

@@ -226,7 +226,7 @@ def test_kea_has_every_command_that_needs_no_other_hook(both):
         of_later_versions = {f"lease{family}-get-by-state"} | ({"lease6-get-by-hw-address"} if family == 6 else set())
         assert set(ours) - set(theirs) - of_other_hooks == of_later_versions
         sent = {command for command, _ in (COMMANDS4 if family == 4 else COMMANDS6)}
-        assert set(ours) & set(theirs) - sent == {"config-get", "list-commands"}
+        assert set(ours) & set(theirs) - sent == {"config-get", "config-write", "list-commands"}
 
 
 def test_the_same_commands_get_the_same_answers(both):

@@ -94,7 +94,6 @@ static const struct kea_command commands[] = {
 static const struct {
     const char *pattern, *instead;
 } unsupported[] = {
-    { "config-write",          "every change is stored at once, on all nodes"                              },
     { "config-test",           "check a network.yaml with `leasehold settings check`"                      },
     { "config-*",              USE_SETTINGS                                                                },
     { "network[46]-[lg]*",     "GET /v1/networks lists the networks with their subnets"                    },

@@ -6,7 +6,13 @@
 #include "server/services/json/member.h"
 #include "server/services/json/object.h"
 
-/* version-get and status-get. */
+/* config-write, version-get and status-get. */
+
+/* Programs send it after each change, and take the change for lost if it fails. */
+void kea_config_write(struct kea_call *c)
+{
+    (void)kea_say(c, KEA_DONE, "Every change is stored at once, so nothing was left to write.");
+}
 
 void kea_version_get(struct kea_call *c)
 {
