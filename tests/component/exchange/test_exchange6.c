@@ -504,6 +504,46 @@ TEST(rule_144_who_names_no_duid_gets_the_settings_that_are_for_everybody)
     }
 }
 
+TEST(the_options_of_the_first_subnet_go_to_no_client_with_an_address_of_another)
+{
+    site6_apply(
+        &node,
+        "networks:\n- name: lan\n  ipv6:\n    options: {dns-servers: ['fd00::53']}\n    subnets:\n"
+        "    - {subnet: 'fd00:2::/64', pools: [], options: {dns-servers: ['fd00::54']}}\n"
+        "    - {subnet: 'fd00:1::/64'}\n");
+
+    const struct client_message6 messages[] = {
+        MSG6(SOLICIT, 1, .na = "", .more = "0006 0002 0017"),
+        MSG6(INFORMATION_REQUEST, 1, .more = "0006 0002 0017"),
+    };
+
+    for (unsigned i = 0; i < 2; i++) {
+        assert_int_equal(site6_exchange(&node, messages[i]), 1);
+
+        const struct last_reply6 h = site6_last_reply(&node);
+
+        assert_int_equal(message6_option(&h.message, OPTION6_DNS_SERVERS).at[15], 0x53 + i);
+    }
+}
+
+TEST(a_reserved_address_in_the_pool_of_a_class_changes_no_class_at_a_renewal)
+{
+    site6_apply(
+        &node,
+        "classes:\n- {name: phones, match: {vendor-class: phone}, options6: {dns-servers: "
+        "'fd00::54'}}\n"
+        "- {name: others, match: {not: {class: phones}}, options6: {dns-servers: 'fd00::53'}}\n"
+        "networks:\n- name: lan\n  ipv6:\n    subnets: [{subnet: 'fd00:1::/64', classes: phones}]\n"
+        "    reservations: [{hw-address: '02:00:00:00:00:01', address: 'fd00:1::9'}]\n");
+    (void)site6_exchange(&node, MSG6(REQUEST, 1, .na = "fd00:1::9"));
+    assert_int_equal(
+        site6_exchange(&node, MSG6(RENEW, 1, .na = "fd00:1::9", .more = "0006 0002 0017")), 1);
+
+    const struct last_reply6 h = site6_last_reply(&node);
+
+    assert_int_equal(message6_option(&h.message, OPTION6_DNS_SERVERS).at[15], 0x53);
+}
+
 #define FAR                                                                                     \
     "- name: far\n  ipv6: {subnets: [{subnet: 'fd00:2::/64'}], interface-ids: [olt3], relays: " \
     "['fd00::/64']}\n"
@@ -577,6 +617,15 @@ TEST(rule_147_a_link_local_link_address_goes_by_the_interface_id_and_then_by_lin
     assert_string_equal(
         SUBNET_FOR(6, .link = "::", .line = "port", .outer_link = "fe80::9", .outer_line = "olt3"),
         "fd00:2");
+}
+
+TEST(rule_147_a_link_address_of_no_network_goes_by_the_interface_id)
+{
+    site6_apply(&node, SITE6_LAN("") FAR GUESTS);
+    assert_string_equal(SUBNET_FOR(1, .link = "fd00:9::1", .line = "olt3"), "fd00:2");
+    assert_string_equal(SUBNET_FOR(2, .link = "fd00:9::1", .line = "olt4"), "");
+    assert_string_equal(
+        SUBNET_FOR(3, .link = "fd00:9::1", .outer_link = "::", .outer_line = "olt3"), "");
 }
 
 TEST(rule_147_relays_beyond_a_link_local_one_do_not_tell_the_link)

@@ -30,7 +30,7 @@ static bool is_displaced(const struct exchanges *x, const struct exchange6 *e)
 }
 
 /* Returns the classes of the pools in which the client has leases, although @classes would not
- * admit it to them. */
+ * admit it to them. A reserved address says nothing, because it needs no admission. */
 static struct class_set classes_by_leases(
     const struct exchanges *x, const struct requester6 *a, const struct class_set *classes)
 {
@@ -47,6 +47,7 @@ static struct class_set classes_by_leases(
 
         if (wanted != nullptr && !classes_admit(wanted, classes) && at.network == a->network &&
             row.state == LEASE_BOUND &&
+            network6_reservation_of(store_map(x->store), row.prefix) == nullptr &&
             rules6_is_of(&row, &a->client, row.iaid, a->network, store_level(x->store)) &&
             exchange_was_in_class(x, row.renewed_at, n->on_move)) {
             for (unsigned i = class_set_next(wanted, 0); i < CLASSES_MAX;

@@ -189,17 +189,18 @@ static const struct network *network_of_interface_id(
 }
 
 /* Returns the network that the relays name, or nullptr. A relay may use one link-local address on
- * all its links, so Interface-Id takes precedence over such a link-address. */
+ * all its links, so Interface-Id takes precedence over such a link-address. It may do the same with
+ * a global one, so Interface-Id also counts if that is of no network. */
 static const struct network *network_of_relays(
     const struct network_map *map, const struct exchange6 *e)
 {
     const struct ip6 link = e->requester.client.link_address;
-    const struct network *network = nullptr;
+    const struct network *by_link = ip6_is_any(link) ? nullptr : network6_of_link(map, link);
+    const struct network *by_id = by_link == nullptr || ip6_is_link_local(link)
+                                      ? network_of_interface_id(map, &e->message.relay_chain)
+                                      : nullptr;
 
-    if (ip6_is_any(link) || ip6_is_link_local(link)) {
-        network = network_of_interface_id(map, &e->message.relay_chain);
-    }
-    return network != nullptr || ip6_is_any(link) ? network : network6_of_link(map, link);
+    return by_id != nullptr ? by_id : by_link;
 }
 
 /* Returns whether the message came through a lightweight relay (LDRA), which has no link-address

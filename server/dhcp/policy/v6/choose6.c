@@ -106,15 +106,19 @@ void choose6_options(
         .is_ipv6 = true,
     };
     struct choosing c;
+    bool has_subnet = false;
 
     c.chosen = &ret_options->chosen;
     c.n = 0;
     for (unsigned i = 0; i < plan->n; i++) {
         if (planned6_is_given(&plan->at[i])) {
-            c.locations[c.n++] = network6_locate(map, plan->at[i].prefix);
+            c.locations[c.n] = network6_locate(map, plan->at[i].prefix);
+            has_subnet |= c.locations[c.n++].subnet != nullptr;
         }
     }
-    c.locations[c.n++] = (struct location6){ .subnet = subnet_of_link(requester) };
+    if (!has_subnet) {
+        c.locations[c.n++] = (struct location6){ .subnet = subnet_of_link(requester) };
+    }
     if (requester6_as_host(requester) != nullptr) {
         scopes.at[SCOPE_RESERVATION].options = requester->reservation->options6;
     }

@@ -27,11 +27,12 @@ static const struct network *network_of_relay(
     const struct network_map *map, const struct client6 *c)
 {
     const struct ip6 link = c->link_address;
-    const struct network *n = ip6_is_any(link) || ip6_is_link_local(link)
-                                  ? network6_of_interface_id(map, c->interface_id)
-                                  : nullptr;
+    const struct network *by_link = ip6_is_any(link) ? nullptr : network6_of_link(map, link);
+    const struct network *by_id = by_link == nullptr || ip6_is_link_local(link)
+                                      ? network6_of_interface_id(map, c->interface_id)
+                                      : nullptr;
 
-    return n != nullptr || ip6_is_any(link) ? n : network6_of_link(map, link);
+    return by_id != nullptr ? by_id : by_link;
 }
 
 /* Returns the network in which the client of @l would be answered, or nullptr. */
@@ -54,15 +55,24 @@ static const struct network *network_of(
     return n == nullptr || !n->ipv6.is_on || is_strange ? nullptr : n;
 }
 
-/* Returns the options of the subnet of the relay's link-address, else those of the first. */
-static const struct option_list *options_of_link(const struct network6 *n, struct ip6 link)
+/* Returns the options of the subnet of the relay's link-address, else those of the first. A client
+ * with an address gets them only if it can have one of that subnet too. */
+static const struct option_list *options_of_link(const struct outlook *o, struct ip6 link)
 {
-    FOREACH(s, n->subnets, n->n_subnets) {
-        if (prefix6_contains(s->prefix, link)) {
-            return &s->options;
-        }
+    const struct network6 *n = &o->network->ipv6;
+    const struct subnet6 *found = n->subnets;
+    bool is_given = o->kind == OUTLOOK_PREFIX;
+
+    if (n->n_subnets == 0) {
+        return nullptr;
     }
-    return n->n_subnets > 0 ? &n->subnets->options : nullptr;
+    FOREACH(s, n->subnets, n->n_subnets) {
+        found = prefix6_contains(s->prefix, link) ? s : found;
+    }
+    FOREACH(pool, found->pools, found->n_pools) {
+        is_given = is_given || classes_admit(&pool->classes, &o->classes);
+    }
+    return is_given ? &found->options : nullptr;
 }
 
 static bool is_blocked(const struct network_map *map, struct prefix6 p)
@@ -137,7 +147,6 @@ struct outlook impact6_outlook(const struct forecast_context *context, const str
     }
     o.reservation = rules6_reservation_of(map, o.network, &l->client);
     o.global = rules6_reservation_of(map, nullptr, &l->client);
-    o.of_link = options_of_link(&o.network->ipv6, l->client.link_address);
 
     const struct client6_facts facts = {
         .lease = l, .network = o.network, .reservation = o.reservation, .global = o.global
@@ -150,6 +159,7 @@ struct outlook impact6_outlook(const struct forecast_context *context, const str
     if (classify_is_blocked(settings, &o.classes)) {
         return unanswered;
     }
+    o.of_link = options_of_link(&o, l->client.link_address);
     place(map, l->prefix, &o);
     return o;
 }
