@@ -92,6 +92,7 @@ add_library(import STATIC
   kea/ipv6.c
   kea/kea.c
   kea/leases.c
+  kea/link.c
   kea/options.c
   kea/order.c
   kea/scope.c

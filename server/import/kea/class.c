@@ -99,7 +99,9 @@ static struct plan_node *find_class(void *data, const char *name)
     if (condition != nullptr || plan_has_name(in->inexpressible, name)) {
         return condition;
     }
-    return match_value(in->plan, "class", plan_class_name(in->plan, name));
+    name = plan_class_name(in->plan, name);
+    name_index_put(&in->consulted, &in->plan->arena, name, in);
+    return match_value(in->plan, "class", name);
 }
 
 static struct plan_node *condition(struct kea_import *in, const char *test, const char **ret_why)
@@ -128,15 +130,25 @@ static bool requires_class(struct tree *o, const char *class_name)
     return false;
 }
 
-/* Returns true if each of @siblings requires the class. A subnet also counts if all its pools
- * do. */
-static bool all_require(struct tree *siblings, const char *class_name)
+static bool each_requires(struct tree *pools, const char *class_name)
 {
-    for (struct tree *sibling = siblings; sibling != nullptr; sibling = sibling->next) {
-        struct tree *pools = tree_list(sibling, "pools");
+    while (pools != nullptr && requires_class(pools, class_name)) {
+        pools = pools->next;
+    }
+    return pools == nullptr;
+}
 
-        if (!requires_class(sibling, class_name) &&
-            (pools == nullptr || !all_require(pools, class_name))) {
+/* Returns true if each of @subnets requires the class. One also counts if all its pools do, and it
+ * has no reservations, whose addresses may be outside them. */
+static bool all_require(struct tree *subnets, const char *class_name)
+{
+    for (struct tree *s = subnets; s != nullptr; s = s->next) {
+        struct tree *pools = tree_list(s, "pools");
+        struct tree *delegations = tree_list(s, "pd-pools");
+
+        if (!requires_class(s, class_name) &&
+            ((pools == nullptr && delegations == nullptr) || !each_requires(pools, class_name) ||
+             !each_requires(delegations, class_name) || tree_list(s, "reservations") != nullptr)) {
             return false;
         }
     }
@@ -164,10 +176,7 @@ static void note_required(struct kea_import *in, struct tree *o, const char *cla
 }
 
 void kea_take_required(
-    struct kea_import *in,
-    struct tree *o,
-    const struct plan_network *network,
-    struct tree *siblings)
+    struct kea_import *in, struct tree *o, const struct plan_network *network, struct tree *subnets)
 {
     for (unsigned k = 0; k < ARRAY_LENGTH(required_keys); k++) {
         for (struct tree *i = tree_list(o, required_keys[k]); i != nullptr; i = i->next) {
@@ -183,7 +192,7 @@ void kea_take_required(
                 .is_for_untested = k == 1, /* the list has the key that Kea 3.0 introduced */
             };
             in->required = r;
-            if (!all_require(siblings, i->text)) {
+            if (!all_require(subnets, i->text)) {
                 note_required(in, o, i->text);
             }
         }
@@ -200,6 +209,7 @@ static void add_class(struct kea_import *in, struct plan_name **list, const char
     if (c != nullptr) {
         c->match = condition;
     }
+    name_index_put(&in->consulted, &in->plan->arena, ours, in);
     plan_add_name(in->plan, list, ours);
 }
 
@@ -214,11 +224,21 @@ static const char *any_name(struct kea_import *in, const struct plan_name *names
     return text;
 }
 
-struct plan_name *kea_access(struct kea_import *in, struct tree *o, struct plan_name *outer)
+bool kea_is_restricted(struct tree *o)
+{
+    const char *one = tree_text(o, "client-class");
+    const struct tree *i = tree_list(o, "client-classes");
+
+    while (i != nullptr && is_for_all(i->text)) {
+        i = i->next;
+    }
+    return i != nullptr || (one != nullptr && !is_for_all(one));
+}
+
+struct plan_name *kea_access(struct kea_import *in, struct tree *o)
 {
     const char *one = tree_text(o, "client-class");
     struct plan_name *own = nullptr;
-    struct kea_both *both = nullptr;
 
     if (one != nullptr && !is_for_all(one)) {
         add_class(in, &own, one);
@@ -228,22 +248,46 @@ struct plan_name *kea_access(struct kea_import *in, struct tree *o, struct plan_
             add_class(in, &own, i->text);
         }
     }
+    return own;
+}
+
+/* Appends @made, because it may refer to an earlier one. Returns a list of its class. */
+static struct plan_name *add_both(struct kea_import *in, struct kea_both made)
+{
+    struct kea_both *both = arena_array(&in->plan->arena, 1, sizeof *both);
+    struct plan_name *list = nullptr;
+
+    if (both == nullptr) {
+        return made.second;
+    }
+    *both = made;
+    both->name = plan_class_name(in->plan, made.name);
+    *(in->last_both == nullptr ? &in->both : &in->last_both->next) = both;
+    in->last_both = both;
+    plan_add_name(in->plan, &list, both->name);
+    return list;
+}
+
+struct plan_name *kea_within(struct kea_import *in, struct plan_name *outer, struct plan_name *own)
+{
     if (own == nullptr || outer == nullptr) {
         return own == nullptr ? outer : own;
     }
-    both = arena_array(&in->plan->arena, 1, sizeof *both);
-    if (both == nullptr) {
-        return own;
+
+    const char *name = plan_text(in->plan, "%s and %s", any_name(in, outer), any_name(in, own));
+
+    return add_both(in, (struct kea_both){ .name = name, .first = outer, .second = own });
+}
+
+struct plan_name *kea_outside(struct kea_import *in, struct plan_name *classes)
+{
+    if (classes == nullptr) {
+        return nullptr;
     }
-    both->name = plan_class_name(
-        in->plan, plan_text(in->plan, "%s and %s", any_name(in, outer), any_name(in, own)));
-    both->first = outer;
-    both->second = own;
-    both->next = in->both;
-    in->both = both;
-    own = nullptr;
-    plan_add_name(in->plan, &own, both->name);
-    return own;
+
+    const char *name = plan_text(in->plan, "not %s", any_name(in, classes));
+
+    return add_both(in, (struct kea_both){ .name = name, .second = classes });
 }
 
 /* --- classes --- */
@@ -329,6 +373,10 @@ static void take_class(struct kea_import *in, struct tree *o)
         c->match = test_of(in, o, name);
         c->is_blocked = strcmp(name, "DROP") == 0;
         c->behind = "network";
+        if (plan_has_name(in->only_if_required, c->name) && !plan_has_name(in->named, name)) {
+            /* Kea evaluates it when the lease has its times already. */
+            c->scope = (struct plan_scope){ .boot = c->scope.boot, .options = c->scope.options };
+        }
     }
 }
 
@@ -379,6 +427,21 @@ static void take_partial(struct kea_import *in, const struct kea_partial *partia
     }
 }
 
+static void take_both(struct plan *p, const struct kea_both *b)
+{
+    struct plan_node *const both[] = { match_class(p, b->first), match_class(p, b->second) };
+
+    for (const struct plan_name *i = b->second; i != nullptr && b->first == nullptr; i = i->next) {
+        (void)plan_class(p, i->name, 0); /* every client is outside one that the file lacks */
+    }
+
+    struct plan_class *c = plan_class(p, b->name, 0);
+
+    if (c != nullptr) {
+        c->match = b->first == nullptr ? match_not(p, both[1]) : match_join(p, "all", both, 2);
+    }
+}
+
 void kea_take_classes(struct kea_import *in)
 {
     for (struct tree *o = in->classes; o != nullptr; o = o->next) {
@@ -396,12 +459,6 @@ void kea_take_classes(struct kea_import *in)
         take_partial(in, partial);
     }
     for (const struct kea_both *b = in->both; b != nullptr; b = b->next) {
-        struct plan_class *c = plan_class(in->plan, b->name, 0);
-        struct plan_node *const both[] = { match_class(in->plan, b->first),
-                                           match_class(in->plan, b->second) };
-
-        if (c != nullptr) {
-            c->match = match_join(in->plan, "all", both, 2);
-        }
+        take_both(in->plan, b);
     }
 }

@@ -73,6 +73,62 @@ static void spread_to_global_hosts(struct plan *p)
     }
 }
 
+static void index_unforced(struct plan *p, struct name_index *names, struct plan_option *list)
+{
+    for (struct plan_option *o = list; o != nullptr; o = o->next) {
+        if (!o->is_forced && !o->is_withheld) {
+            name_index_put(names, &p->arena, o->name, o);
+        }
+    }
+}
+
+/* Reports the forced options of @list that one of @unforced may override. */
+static void note_forced(
+    struct plan *p, const struct name_index *unforced, const struct plan_option *list)
+{
+    for (const struct plan_option *o = list; o != nullptr; o = o->next) {
+        if (o->is_forced && name_index_find(unforced, o->name) != nullptr) {
+            plan_note(
+                p,
+                PLAN_CHANGED,
+                o->line,
+                "\"always-send\" of %s: a client that has another value for it, as by its "
+                "reservation, gets that only if it asks; add force: yes there",
+                o->name);
+        }
+    }
+}
+
+/* The flag of a pool or class holds only for some clients, so it cannot be spread. */
+static void note_partly_forced(struct plan *p)
+{
+    struct name_index of_hosts = {};
+    struct name_index of_all = {};
+
+    for (struct plan_reservation *r = p->global_hosts; r != nullptr; r = r->next) {
+        index_unforced(p, &of_hosts, r->options);
+        index_unforced(p, &of_all, r->options);
+    }
+    for (struct plan_network *n = p->networks; n != nullptr; n = n->next) {
+        index_unforced(p, &of_all, n->scope.options);
+        for (struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
+            index_unforced(p, &of_all, s->scope.options);
+            for (struct plan_reservation *r = s->reservations; r != nullptr; r = r->next) {
+                index_unforced(p, &of_hosts, r->options);
+                index_unforced(p, &of_all, r->options);
+            }
+            for (struct plan_pool *pool = s->pools; pool != nullptr; pool = pool->next) {
+                index_unforced(p, &of_all, pool->scope.options);
+                note_forced(p, &of_hosts, pool->scope.options);
+            }
+        }
+    }
+    for (struct plan_class *c = p->classes; c != nullptr; c = c->next) {
+        note_forced(p, &of_all, c->scope.options);
+        index_unforced(p, &of_all, c->scope.options);
+    }
+}
+
 /* Moves the withheld options out of @from, @with_file also option 67, and returns them. */
 static struct plan_option *take_overriding(struct plan_option **from, bool with_file)
 {
@@ -172,4 +228,5 @@ void kea_spread_flags(struct plan *p)
         spread(c->scope.options, &p->global);
         split_class(p, c, has_fields, has_option);
     }
+    note_partly_forced(p);
 }

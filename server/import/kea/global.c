@@ -115,6 +115,47 @@ static void note_wider(struct plan *p, const struct reach *reach)
     }
 }
 
+/* Returns a bit for each kind of identifier that @r has. */
+static unsigned kinds_of(const struct plan_reservation *r)
+{
+    return (r->hw_address != nullptr ? 1u : 0) | (r->client_id != nullptr ? 2u : 0) |
+           (r->duid != nullptr ? 4u : 0) | (r->circuit_id != nullptr ? 8u : 0);
+}
+
+static unsigned kinds_in_subnets(const struct kea_import *in)
+{
+    unsigned kinds = 0;
+
+    for (const struct kea_global_subnet *g = in->global_subnets; g != nullptr; g = g->next) {
+        for (const struct plan_reservation *r = g->subnet->reservations; r != nullptr;
+             r = r->next) {
+            kinds |= kinds_of(r);
+        }
+    }
+    return kinds;
+}
+
+/* Kea gave a client the classes of one reservation. Here it has those of both, and the file does
+ * not show which identifiers belong to one client. */
+static void note_classes(struct kea_import *in, const struct plan_reservation *list)
+{
+    const unsigned kinds = kinds_in_subnets(in);
+    const struct plan_reservation *first = nullptr;
+
+    for (const struct plan_reservation *r = list; r != nullptr; r = r->next) {
+        first = r->classes != nullptr && (kinds & ~kinds_of(r)) != 0 ? r : first;
+    }
+    if (first != nullptr) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            first->line,
+            "the classes of the reservations at the top of the file: a client that has one in a "
+            "subnet too, by another kind of identifier, is in the classes of both here");
+        plan_set_minor(in->plan);
+    }
+}
+
 void kea_distribute_global(struct kea_import *in, struct plan_reservation *list)
 {
     if (list == nullptr) {
@@ -133,6 +174,7 @@ void kea_distribute_global(struct kea_import *in, struct plan_reservation *list)
 
     const struct reach reach = close_networks(in);
 
+    note_classes(in, list);
     if (plan_is_ipv6(in->plan)) {
         plan_distribute_hosts6(
             in->plan,

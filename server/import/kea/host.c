@@ -176,9 +176,6 @@ static bool is_passed_over(const struct kea_import *in, struct tree *o)
 static void take_ipv6(struct kea_import *in, struct tree *o, struct plan_reservation *r)
 {
     r->client_id = r->circuit_id = nullptr;
-    if (in->line_by_mac6 == 0 && tree_text(o, "hw-address") != nullptr) {
-        in->line_by_mac6 = o->line;
-    }
     kea_take_reserved6(in, o, r);
 }
 
@@ -251,9 +248,30 @@ static void take_reservation(struct kea_import *in, struct tree *o, struct plan_
     plan_note(in->plan, PLAN_TAKEN, o->line, "a reservation");
 }
 
+/* Kea does not see the frames of DHCPv6, and takes the MAC address from the DUID. We do not,
+ * because a cloned DUID would then get the address of another host. */
+static void note_macs(struct kea_import *in, struct tree *o)
+{
+    struct tree *r = tree_list(o, "reservations");
+
+    while (r != nullptr && tree_text(r, "hw-address") == nullptr) {
+        r = r->next;
+    }
+    if (r != nullptr && plan_is_ipv6(in->plan) && !in->options->is_for_hosts) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            o->line,
+            "IPv6 reservations by hw-address: Kea took the MAC address from the DUID or the "
+            "link-local address, and the nodes take that of the sender; write the duid of a host "
+            "if that comes from another adapter, or if its relay sends no option 79");
+    }
+}
+
 void kea_take_reservations(struct kea_import *in, struct tree *o, struct plan_reservation **list)
 {
     for (struct tree *r = tree_list(o, "reservations"); r != nullptr; r = r->next) {
         take_reservation(in, r, list);
     }
+    note_macs(in, o);
 }

@@ -136,12 +136,74 @@ void kea_take_link(struct kea_import *in, struct tree *o, struct plan_network *n
             in->plan,
             PLAN_CHANGED,
             o->line,
-            "the interface-id of %s: it counts only if the relay sends no global link-address; "
-            "otherwise that must be in the subnet, or under links",
+            "the interface-id of %s: if the relay's link-address is of another network, they get "
+            "the addresses of that one here; give the relay a link-address of their subnet, or of "
+            "no network",
             tree_subject(o));
     }
-    if (tree_text_is(o, "rapid-commit", "true")) {
-        network->rapid_commit = "yes";
+}
+
+/* What the pools and reservations of a subnet have. */
+struct contents {
+    bool has_prefixes, has_duids, has_macs;
+};
+
+static struct contents contents_of(const struct plan_subnet *s)
+{
+    struct contents c = {};
+
+    for (const struct plan_pool *pool = s->pools; pool != nullptr; pool = pool->next) {
+        c.has_prefixes |= pool->delegation.length > 0;
+    }
+    for (const struct plan_reservation *r = s->reservations; r != nullptr; r = r->next) {
+        c.has_prefixes |= r->prefixes != nullptr;
+        c.has_duids |= r->duid != nullptr;
+        c.has_macs |= r->hw_address != nullptr;
+    }
+    return c;
+}
+
+/* @n_with_duids subnets of the network have reservations by DUID. */
+static void note_subnet(struct plan *p, const struct plan_subnet *s, unsigned n_with_duids)
+{
+    const struct contents c = contents_of(s);
+
+    if (c.has_prefixes) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            s->line,
+            "the prefixes of the subnet %s: a client that asks for one got the values of this "
+            "subnet alone; here it also gets those of the subnet of its address, or without an "
+            "address those of the first",
+            plan_prefix6_text(p, s->prefix6));
+    }
+    if (c.has_macs && n_with_duids > (c.has_duids ? 1u : 0u)) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            s->line,
+            "the reservations by hw-address in %s: a client that has one by duid in another subnet "
+            "of the network gets only that one here",
+            plan_prefix6_text(p, s->prefix6));
+        plan_set_minor(p);
+    }
+}
+
+void kea_note_subnets6(struct plan *p)
+{
+    for (const struct plan_network *n = p->networks; n != nullptr; n = n->next) {
+        unsigned n_with_duids = 0;
+
+        if (!plan_is_ipv6(p) || n->subnets == nullptr || n->subnets->next == nullptr) {
+            continue;
+        }
+        for (const struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
+            n_with_duids += contents_of(s).has_duids;
+        }
+        for (const struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
+            note_subnet(p, s, n_with_duids);
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "base/array.h"
 #include "base/err.h"
 #include "server/config/values.h"
 #include "server/import/inner.h"
@@ -16,7 +17,7 @@
  * client ID, DUID or circuit ID.
  *
  * - A subnet outside a shared network becomes a network named after its interface, or `subnet-ID`.
- *   Its ID becomes `kea-id`.
+ *   Its ID becomes `kea-id`. Those that share a link become one network; see link.c.
  * - A `test` can compare options, relay agent information, and MAC addresses or their prefixes,
  *   with `member`, `and`, `or`, `not`, and `ifelse` for a missing option.
  * - Where a subnet's option overrode a class's, the class gets `behind: network`.
@@ -68,48 +69,17 @@ static struct plan_pool *add_pool(struct kea_import *in, struct tree *o, struct 
 
 /* --- subnets --- */
 
-/* Leasehold selects the subnet by giaddr, so report a relay address outside the network's
- * subnets. */
-static void note_relay(
-    struct kea_import *in, struct tree *o, const struct plan_network *network, const char *text)
-{
-    struct ip4 address = IP4_ANY;
-
-    if (text != nullptr && ip4_parse(text, &address) && !ip4_is_any(address) &&
-        !plan_has_address(network, address)) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            o->line,
-            "the relay %s of %s has no address of their subnet: they are not served behind it; "
-            "give the relay an address of the subnet on their side",
-            text,
-            tree_subject(o));
-    }
-}
-
-static void take_relays(struct kea_import *in, struct tree *o, struct plan_network *network)
-{
-    struct tree *relay = tree_child(o, "relay");
-
-    if (plan_is_ipv6(in->plan)) {
-        kea_take_link(in, o, network);
-        return;
-    }
-    for (struct tree *i = tree_list(relay, "ip-addresses"); i != nullptr; i = i->next) {
-        note_relay(in, o, network, i->text);
-    }
-    note_relay(in, o, network, tree_text(relay, "ip-address"));
-}
-
 static const char **network_param_of(const struct kea_import *in, struct plan_network *network)
 {
     return plan_is_ipv6(in->plan) ? &network->preference : &network->server_identifier;
 }
 
 /* Imports the parameters that Kea has per subnet, and Leasehold per network. */
-static void take_network_params(struct tree *o, struct plan_network *network)
+static void take_network_params(struct kea_import *in, struct tree *o, struct plan_network *network)
 {
+    if (plan_is_ipv6(in->plan) && tree_text_is(o, "rapid-commit", "true")) {
+        network->rapid_commit = "yes";
+    }
     if (tree_text(o, "interface") != nullptr) {
         network->interface = tree_text(o, "interface");
     }
@@ -121,12 +91,15 @@ static void take_network_params(struct tree *o, struct plan_network *network)
     }
 }
 
-static bool is_in_one(const struct plan_reservation *r, const struct plan_name *access)
+static void add_place(struct kea_import *in, struct kea_place made)
 {
-    while (access != nullptr && !plan_has_name(r->classes, access->name)) {
-        access = access->next;
+    struct kea_place *place = arena_array(&in->plan->arena, 1, sizeof *place);
+
+    if (place != nullptr) {
+        *place = made;
+        *(in->last_place == nullptr ? &in->places : &in->last_place->next) = place;
+        in->last_place = place;
     }
-    return access != nullptr;
 }
 
 /* Reports reservations in a subnet that is restricted to classes: Leasehold honors them whatever
@@ -137,30 +110,47 @@ static void note_reserved(
     const struct plan_name *access,
     const struct tree *o)
 {
-    bool is_for_known = plan_has_name(access, plan_class_name(in->plan, "KNOWN"));
-    unsigned n = 0;
-
-    for (const struct plan_reservation *r = subnet->reservations; r != nullptr; r = r->next) {
-        n += (!ip4_is_any(r->address) || r->addresses6 != nullptr || r->prefixes != nullptr) &&
-             !is_in_one(r, access);
-    }
-    if (access != nullptr && !is_for_known && n > 0) {
+    if (access != nullptr && subnet->reservations != nullptr) {
         plan_note(
             in->plan,
             PLAN_CHANGED,
             o->line,
-            "the reserved addresses of %s, which are for class %s: their clients have them here "
-            "also when they are not in the class",
+            "the reservations of %s: Kea used them only for clients that were in class %s without "
+            "them; here they always apply",
             tree_subject(o),
             access->name);
     }
 }
 
+/* In Kea, a reservation without an address counted only for a client with one of its subnet. Here
+ * its classes, and in IPv6 also its options, count in the whole network. */
+static void note_unplaced(
+    struct kea_import *in, const struct plan_subnet *subnet, const struct tree *o)
+{
+    bool is_any = false;
+
+    for (const struct plan_reservation *r = subnet->reservations; r != nullptr; r = r->next) {
+        is_any |= ip4_is_any(r->address) && r->addresses6 == nullptr &&
+                  (r->classes != nullptr || (plan_is_ipv6(in->plan) && r->options != nullptr));
+    }
+    if (is_any) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            o->line,
+            "the reservations without an address of %s: their %s also with an address of another "
+            "subnet of the network here",
+            tree_subject(o),
+            plan_is_ipv6(in->plan) ? "classes and options apply" : "classes apply");
+    }
+}
+
 /* What a subnet inherits from the enclosing scopes. */
 struct around {
-    struct tree *subnets; /* all subnets of its shared network; nullptr: not shared */
+    struct tree *subnets; /* all subnets of its network */
     struct plan_name *access;
     struct kea_lookup lookup;
+    struct kea_place place; /* as far as these scopes determine it */
 };
 
 static void take_reservations(
@@ -203,10 +193,9 @@ static void take_pools(
 
         if (pool != nullptr) {
             kea_take_options(in, o, &pool->scope.options);
-            pool->classes = kea_access(in, o, around->access);
+            pool->classes = kea_within(in, around->access, kea_access(in, o));
         }
-        kea_take_required(
-            in, o, subnet->network, around->subnets == nullptr ? list : around->subnets);
+        kea_take_required(in, o, subnet->network, around->subnets);
     }
 }
 
@@ -272,11 +261,17 @@ static void take_subnet(
     subnet->line = o->line;
     subnet->kea_id = take_id(in, o);
     in->suffix = kea_suffix(in, o, suffix);
-    around.access = kea_access(in, o, around.access);
-    take_network_params(o, network);
+    around.place.o = o;
+    around.place.network = network;
+    around.place.subnet = subnet;
+    around.place.classes = kea_access(in, o);
+    add_place(in, around.place);
+    around.access = kea_within(in, around.access, around.place.classes);
+    take_network_params(in, o, network);
     in->network_param = network_param_of(in, network);
     in->network = network;
-    in->is_whole = around.subnets == nullptr;
+    in->is_whole =
+        !around.place.is_shared && around.subnets != nullptr && around.subnets->next == nullptr;
     kea_take_scope(in, o, &subnet->scope);
     in->network_param = nullptr;
     in->is_whole = false;
@@ -290,8 +285,10 @@ static void take_subnet(
         (struct kea_global_subnet){ .network = network, .subnet = subnet },
         kea_lookup(o, around.lookup));
     note_reserved(in, subnet, around.access, o);
+    if (around.place.is_shared && around.subnets->next != nullptr) {
+        note_unplaced(in, subnet, o);
+    }
     kea_take_required(in, o, network, around.subnets);
-    take_relays(in, o, network);
     kea_take_subnet_dns(in, o, subnet);
     in->suffix = suffix;
     plan_note(in->plan, PLAN_TAKEN, o->line, "a subnet");
@@ -299,66 +296,52 @@ static void take_subnet(
 
 /* --- networks --- */
 
-/* In the IPv6 output of config-get, every subnet has an empty list of relays. */
-static bool is_behind_relay(const struct kea_import *in, struct tree *o)
+/* Returns a list of the subnets that are chained to @first, made of shallow copies. */
+static struct tree *list_of(struct plan *p, const struct kea_lone *first)
 {
-    struct tree *relay = tree_child(o, "relay");
+    struct tree *list = nullptr;
 
-    return plan_is_ipv6(in->plan) ? tree_list(relay, "ip-addresses") != nullptr ||
-                                        tree_text(relay, "ip-address") != nullptr
-                                  : tree_list(o, "relay") != nullptr;
+    for (const struct kea_lone *lone = first; lone != nullptr; lone = lone->next) {
+        struct tree *copy = arena_array(&p->arena, 1, sizeof *copy);
+
+        if (copy != nullptr) {
+            *copy = *lone->o;
+            copy->next = list;
+            list = copy;
+        }
+    }
+    return list;
 }
 
-/* Returns whether the subnet @o is the first on its @interface. Kea takes a later one for clients
- * outside the classes of the first, whereas an interface has one network here. */
-static bool take_interface(struct kea_import *in, struct tree *o, const char *interface)
+/* A subnet outside a shared network becomes a network, with the others of its link. That is named
+ * after its interface, unless that name is taken or the subnet is behind a relay. */
+static void take_lone_subnets(
+    struct kea_import *in, const struct kea_lone *first, struct kea_lookup lookup)
 {
-    struct tree *first = name_index_find(&in->interfaces, interface);
-
-    if (first == nullptr) {
-        name_index_put(&in->interfaces, &in->plan->arena, interface, o);
-    } else if (
-        tree_text(first, "client-class") != nullptr ||
-        tree_list(first, "client-classes") != nullptr) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            o->line,
-            "the subnet %s as the second one of %s: its clients there get no address; move it into "
-            "the network of the first",
-            tree_text(o, "subnet") == nullptr ? "(none)" : tree_text(o, "subnet"),
-            interface);
-    }
-    return first == nullptr;
-}
-
-/* A subnet outside a shared network becomes a network of its own. It is named after its interface,
- * unless that name is taken or the subnet is behind a relay. */
-static void take_lone_subnet(struct kea_import *in, struct tree *o, struct kea_lookup lookup)
-{
-    const char *interface = tree_text(o, "interface");
-    const char *id = tree_text(o, "id");
-    const char *by_number = nullptr;
-    uint64_t number = 0;
-    struct plan_network *network = nullptr;
-
-    if (id == nullptr || !values_parse_number(id, UINT32_MAX, &number) || number == 0) {
-        number = in->last_id + 1;
-    }
-    by_number =
-        plan_text(in->plan, "subnet%s-%u", plan_is_ipv6(in->plan) ? "6" : "", (unsigned)number);
-    in->last_id = (unsigned)number;
-    if (interface != nullptr && (is_behind_relay(in, o) || !take_interface(in, o, interface))) {
-        interface = nullptr;
-    }
-    network = import_network(
+    const char *interface = tree_text(first->o, "interface");
+    const bool is_direct =
+        interface != nullptr && first->link != nullptr && strcmp(first->link, interface) == 0;
+    const char *by_number =
+        plan_text(in->plan, "subnet%s-%u", plan_is_ipv6(in->plan) ? "6" : "", first->number);
+    struct plan_network *network = import_network(
         in->plan,
         in->options,
-        (struct import_named){ .name = interface != nullptr ? interface : by_number,
-                               .instead = interface != nullptr ? by_number : tree_text(o, "subnet"),
-                               .line = o->line });
-    if (network != nullptr) {
-        take_subnet(in, o, network, (struct around){ .lookup = lookup });
+        (struct import_named){ .name = is_direct ? interface : by_number,
+                               .instead = is_direct ? by_number : tree_text(first->o, "subnet"),
+                               .line = first->o->line });
+    struct around around = {
+        .subnets = list_of(in->plan, first),
+        .lookup = lookup,
+        .place = { .is_hidden = first->link == nullptr },
+    };
+
+    for (const struct kea_lone *lone = first; lone != nullptr && network != nullptr;
+         lone = lone->next) {
+        take_subnet(in, lone->o, network, around);
+        if (lone->next != nullptr) {
+            network->gave_each_subnet = true; /* only one of them admits a client */
+            around.access = kea_within(in, around.access, kea_outside(in, kea_access(in, lone->o)));
+        }
     }
 }
 
@@ -380,22 +363,26 @@ static void take_shared_network(struct kea_import *in, struct tree *o, struct ke
     o->subject =
         plan_text(in->plan, "clients of the shared network %s", name == nullptr ? "(none)" : name);
     in->suffix = kea_suffix(in, o, suffix);
-    take_network_params(o, network);
+    take_network_params(in, o, network);
     in->network_param = network_param_of(in, network);
     in->network = network;
     in->is_whole = true;
     kea_take_scope(in, o, &network->scope);
     in->network_param = nullptr;
     in->is_whole = false;
+
+    const struct around around = {
+        .subnets = subnets,
+        .access = kea_access(in, o),
+        .lookup = kea_lookup(o, lookup),
+        .place = { .entry = kea_entry_of(in->plan, o), .is_shared = true },
+    };
+
+    add_place(in, (struct kea_place){ .o = o, .network = network, .classes = around.access });
     for (struct tree *subnet = subnets; subnet != nullptr; subnet = subnet->next) {
-        take_subnet(
-            in,
-            subnet,
-            network,
-            (struct around){ subnets, kea_access(in, o, nullptr), kea_lookup(o, lookup) });
+        take_subnet(in, subnet, network, around);
     }
     kea_take_required(in, o, network, nullptr);
-    take_relays(in, o, network);
     in->suffix = suffix;
 }
 
@@ -404,12 +391,16 @@ static void take_shared_network(struct kea_import *in, struct tree *o, struct ke
 static void take_networks(struct kea_import *in, struct tree *top)
 {
     struct kea_lookup lookup = kea_lookup(top, (struct kea_lookup){ .is_in_subnet = true });
+    unsigned n_lones = 0;
+    const struct kea_lone *lones = kea_lone_subnets(in, kea_subnets(in->plan, top), &n_lones);
 
     for (struct tree *n = tree_list(top, "shared-networks"); n != nullptr; n = n->next) {
         take_shared_network(in, n, lookup);
     }
-    for (struct tree *s = kea_subnets(in->plan, top); s != nullptr; s = s->next) {
-        take_lone_subnet(in, s, lookup);
+    FOREACH(lone, lones, n_lones) {
+        if (!lone->is_joined) {
+            take_lone_subnets(in, lone, lookup);
+        }
     }
     if (plan_is_ipv6(in->plan) && in->plan->networks == nullptr &&
         in->plan->global.options != nullptr) {
@@ -467,21 +458,6 @@ static void note_edges(struct plan *p, struct tree *top)
     }
 }
 
-/* Kea does not see the frames of DHCPv6, and takes the MAC address from the DUID. We do not,
- * because a cloned DUID would then get the address of another host. */
-static void note_macs(struct kea_import *in)
-{
-    if (in->line_by_mac6 != 0) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            in->line_by_mac6,
-            "IPv6 reservations by hw-address: Kea compared it with the MAC address in the DUID, "
-            "and the nodes compare it with that of the sender; for a host whose DUID comes from "
-            "another adapter, write its duid");
-    }
-}
-
 static void take_all(struct kea_import *in, struct tree *top)
 {
     struct plan_reservation *outside = nullptr;
@@ -504,11 +480,12 @@ static void take_all(struct kea_import *in, struct tree *top)
     apply_params(in, top, network_param);
     kea_take_reservations(in, top, &outside);
     kea_take_classes(in);
+    kea_order_classes(in, in->global_subnets == nullptr ? nullptr : outside);
     kea_distribute_global(in, outside);
-    kea_order_classes(in);
+    kea_take_relays(in);
+    kea_note_subnets6(in->plan);
     kea_spread_flags(in->plan);
     note_edges(in->plan, top);
-    note_macs(in);
     top->subject = nullptr; /* the rest concerns the server itself */
     kea_note_rest(in, top);
 }

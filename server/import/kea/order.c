@@ -2,8 +2,11 @@
 
 #include "server/import/kea/parts.h"
 
-/* Orders the classes by Kea's priority. Kea applies the classes of a reservation first, in the
- * order listed there. Leasehold has one order for all clients. */
+/*
+ * Orders the classes by Kea's priority. Kea applies the classes of a reservation first, in the
+ * order listed there. But those of a reservation in a shared network come after the classes with a
+ * test, and only when the client has its address. Leasehold has one order for all clients.
+ */
 
 static struct plan_class **find(struct plan *p, const char *name)
 {
@@ -73,31 +76,96 @@ static bool set_the_same(const struct plan_scope *a, const struct plan_scope *b)
     }
     return (a->lease_time != nullptr && b->lease_time != nullptr) ||
            (a->boot.next_server != nullptr && b->boot.next_server != nullptr) ||
+           (a->boot.server_name != nullptr && b->boot.server_name != nullptr) ||
            (a->boot.boot_file != nullptr && b->boot.boot_file != nullptr);
 }
 
-/* Reports a reservation whose order could not be kept, because another one needs the opposite. */
-static void note_order_conflict(struct plan *p, const struct plan_reservation *r)
+/* A reservation, and whether it is in a subnet of a shared network. */
+struct host {
+    struct host *next;
+    const struct plan_reservation *r;
+    bool is_shared;
+};
+
+/* Returns true if Kea may have applied @winner before @loser for @h, which names one of them. */
+static bool went_first(
+    const struct kea_import *in,
+    struct host h,
+    const struct plan_class *winner,
+    const struct plan_class *loser)
 {
-    for (const struct plan_name *name = r->classes; name != nullptr; name = name->next) {
-        const struct plan_class *c = *find(p, name->name);
+    const bool names_winner = plan_has_name(h.r->classes, winner->name);
+    const struct plan_class *other = names_winner ? loser : winner;
+    const struct plan_name *first = h.r->classes;
 
-        for (const struct plan_name *later = name->next; c != nullptr && later != nullptr;
-             later = later->next) {
-            const struct plan_class *other = *find(p, later->name);
+    if (!plan_has_name(h.r->classes, other->name)) {
+        const bool is_earlier = h.is_shared && !plan_has_name(in->only_if_required, other->name);
 
-            if (other != nullptr && is_behind(other, c->name) &&
-                set_the_same(&c->scope, &other->scope)) {
-                plan_note(
-                    p,
-                    PLAN_LEFT_OUT,
-                    r->line,
-                    "a host in the classes %s and %s: it got the values that both set from %s, and "
-                    "gets them from %s here; write them into the reservation",
+        return other->match != nullptr && names_winner != is_earlier;
+    }
+    while (strcmp(first->name, winner->name) != 0 && strcmp(first->name, loser->name) != 0) {
+        first = first->next;
+    }
+    return strcmp(first->name, winner->name) == 0 || (h.is_shared && winner->match != nullptr);
+}
+
+/* Reports @text at the first host only, because a file may have thousands that are alike. */
+static void note_once(
+    struct kea_import *in, enum plan_note_kind kind, struct host h, const char *text)
+{
+    if (name_index_find(&in->said, text) == nullptr) {
+        name_index_put(&in->said, &in->plan->arena, text, in);
+        plan_note(in->plan, kind, h.r->line, "%s", text);
+    }
+}
+
+static void note_order(
+    struct kea_import *in, struct host h, const struct plan_class *was, const struct plan_class *is)
+{
+    if (set_the_same(&was->scope, &is->scope) && went_first(in, h, was, is)) {
+        note_once(
+            in,
+            PLAN_LEFT_OUT,
+            h,
+            plan_text(
+                in->plan,
+                "hosts like this, when they are in the classes %s and %s: they got the values that "
+                "both set from the first, and get them from the second here; write them into the "
+                "reservations",
+                was->name,
+                is->name));
+    }
+}
+
+/* Reports what the classes of a reservation give otherwise than in Kea. */
+static void note_host(struct kea_import *in, struct host h)
+{
+    for (const struct plan_name *name = h.r->classes; name != nullptr; name = name->next) {
+        const struct plan_class *c = *find(in->plan, name->name);
+
+        if (c == nullptr) {
+            continue;
+        }
+        if (h.is_shared && (c->is_blocked || c->scope.lease_time != nullptr ||
+                            name_index_find(&in->consulted, c->name) != nullptr)) {
+            note_once(
+                in,
+                PLAN_CHANGED,
+                h,
+                plan_text(
+                    in->plan,
+                    "the hosts of shared networks in class %s: Kea gave them only its options and "
+                    "boot fields; here %s",
                     c->name,
-                    other->name,
-                    c->name,
-                    other->name);
+                    c->is_blocked ? "they get no answer"
+                                  : "it also counts for lease times, pools and other classes"));
+        }
+        for (const struct plan_class *other = in->plan->classes; other != c; other = other->next) {
+            note_order(in, h, c, other);
+        }
+        for (const struct plan_class *other = c->next; other != nullptr; other = other->next) {
+            if (!plan_has_name(h.r->classes, other->name)) {
+                note_order(in, h, other, c);
             }
         }
     }
@@ -158,39 +226,117 @@ static void move_last(struct plan *p, const struct plan_name *late)
     *at = moved;
 }
 
-/* Kea evaluates classes that depend on KNOWN after the others, and required classes last. */
-static void move_late_last(struct kea_import *in)
+/* Adds to @late the classes that depend on KNOWN or on one of @late, and returns it. */
+static struct plan_name *with_dependents(struct plan *p, struct plan_name *late)
 {
+    for (const struct plan_class *c = p->classes; c != nullptr; c = c->next) {
+        if (depends_on_known(c->match, late)) {
+            plan_add_name(p, &late, c->name);
+        }
+    }
+    return late;
+}
+
+/* Returns a text that is equal for hosts whose classes work alike. */
+static const char *key_of(struct plan *p, struct host h)
+{
+    const char *key = h.is_shared ? "shared" : "";
+    unsigned n = 0;
+
+    for (const struct plan_name *c = h.r->classes; c != nullptr && n++ < PLAN_ITEMS_MAX;
+         c = c->next) {
+        key = plan_text(p, "%s %s", key, c->name);
+    }
+    return key;
+}
+
+/* The reservations that name classes: the first in the file of all that are alike. */
+struct hosts {
+    struct host *first, *last;
+    struct name_index by_key;
+};
+
+static void add_hosts(
+    struct plan *p, struct hosts *hosts, const struct plan_reservation *list, bool is_shared)
+{
+    for (const struct plan_reservation *r = list; r != nullptr; r = r->next) {
+        if (r->classes == nullptr) {
+            continue;
+        }
+
+        const struct host made = { .r = r, .is_shared = is_shared };
+        const char *key = key_of(p, made);
+        struct host *h = name_index_find(&hosts->by_key, key);
+
+        if (h != nullptr) {
+            h->r = r->line < h->r->line ? r : h->r;
+            continue;
+        }
+        h = arena_array(&p->arena, 1, sizeof *h);
+        if (h != nullptr) {
+            *h = made;
+            *(hosts->last == nullptr ? &hosts->first : &hosts->last->next) = h;
+            hosts->last = h;
+            name_index_put(&hosts->by_key, &p->arena, key, h);
+        }
+    }
+}
+
+/* Returns the classes that the hosts name, with @are_shared_too also those of shared networks. */
+static struct plan_name *named_by(struct plan *p, const struct host *hosts, bool are_shared_too)
+{
+    struct plan_name *names = nullptr;
+
+    for (const struct host *h = hosts; h != nullptr; h = h->next) {
+        for (const struct plan_name *name = h->r->classes;
+             name != nullptr && (are_shared_too || !h->is_shared);
+             name = name->next) {
+            plan_add_name(p, &names, name->name);
+        }
+    }
+    return names;
+}
+
+/* Returns the classes without a test that Kea always assigned late, and that can stand last. */
+static struct plan_name *assigned_late(struct kea_import *in, const struct host *hosts)
+{
+    const struct plan_name *all = named_by(in->plan, hosts, true);
+    const struct plan_name *early = named_by(in->plan, hosts, false);
     struct plan_name *late = nullptr;
 
     for (const struct plan_class *c = in->plan->classes; c != nullptr; c = c->next) {
-        if (depends_on_known(c->match, late)) {
+        if (c->match == nullptr && !plan_has_name(early, c->name) &&
+            name_index_find(&in->consulted, c->name) == nullptr && plan_has_name(all, c->name)) {
             plan_add_name(in->plan, &late, c->name);
         }
     }
-    move_last(in->plan, late);
-    move_last(in->plan, in->only_if_required);
+    return late;
 }
 
-static void for_each(struct plan *p, void (*act)(struct plan *p, const struct plan_reservation *r))
+void kea_order_classes(struct kea_import *in, const struct plan_reservation *global)
 {
-    for (const struct plan_reservation *r = p->global_hosts; r != nullptr; r = r->next) {
-        act(p, r);
-    }
-    for (const struct plan_network *n = p->networks; n != nullptr; n = n->next) {
-        for (const struct plan_subnet *s = n->subnets; s != nullptr; s = s->next) {
-            for (const struct plan_reservation *r = s->reservations; r != nullptr; r = r->next) {
-                act(p, r);
-            }
+    struct plan *p = in->plan;
+    struct hosts all = {};
+
+    add_hosts(p, &all, global, false);
+    for (const struct kea_place *place = in->places; place != nullptr; place = place->next) {
+        if (place->subnet != nullptr) {
+            add_hosts(p, &all, place->subnet->reservations, place->is_shared);
         }
     }
-}
 
-void kea_order_classes(struct kea_import *in)
-{
-    move_late_last(in);
-    move_untested_first(in->plan);
-    for_each(in->plan, apply_reservation_order);
-    for_each(in->plan, note_order_conflict);
-    plan_reindex(in->plan);
+    const struct host *hosts = all.first;
+
+    move_last(p, with_dependents(p, nullptr));
+    move_untested_first(p);
+    move_last(p, assigned_late(in, hosts));
+    move_last(p, in->only_if_required);
+    for (const struct host *h = hosts; h != nullptr; h = h->next) {
+        apply_reservation_order(p, h->r);
+    }
+    for (const struct host *h = hosts; h != nullptr; h = h->next) {
+        note_host(in, *h);
+    }
+    plan_reindex(p);
+    kea_note_entries(in, with_dependents(p, named_by(p, hosts, true)));
 }

@@ -11,6 +11,7 @@
  *
  * files.c    sorts the input files by daemon
  * kea.c      shared networks, subnets and pools
+ * link.c     how Kea selects a subnet: by interface, relay and class
  * scope.c    values of any scope: lifetimes and boot fields
  * options.c  option-data and option-def
  * vendor.c   vendor options, in option 125
@@ -25,23 +26,23 @@
 struct kea_import {
     struct plan *plan;
     const struct import_options *options;
-    unsigned last_id;                /* for numbering subnets without an id, as Kea does */
-    struct name_index subnet_ids;    /* those that subnets have taken */
-    struct name_index interfaces;    /* the first subnet of each, outside shared networks */
+    struct name_index subnet_ids; /* those that subnets have taken */
+    struct name_index consulted;  /* the classes on which a pool, subnet or class depends */
+    struct name_index said;       /* notes that stand only at the first line that they concern */
+    struct kea_place *places, *last_place;
     struct plan_name *named;         /* classes that reservations name; they need no definition */
     struct plan_name *inexpressible; /* classes whose test cannot be expressed */
     struct kea_required *required;
     struct plan_name *only_if_required; /* classes evaluated only where required */
     struct kea_encapsulation *encapsulations;
     struct kea_vendor *vendors; /* vendor options of the current scope */
-    struct kea_both *both;
+    struct kea_both *both, *last_both;
     struct kea_partial *partial;
     struct kea_global_subnet *global_subnets;
     struct tree *identifiers; /* host-reservation-identifiers; nullptr: all */
     struct tree *classes;     /* client-classes */
     const char *suffix;       /* ddns-qualifying-suffix of the current scope; or nullptr */
     struct tree *updates;     /* "dhcp-ddns", if DDNS is imported; or nullptr */
-    unsigned line_by_mac6;    /* of the first IPv6 reservation by MAC address; or 0 */
     unsigned line_of_modems;  /* of an option for cable modems in the current scope; or 0 */
     bool is_known_used;
     bool is_spawning; /* a template class is being resolved */
@@ -92,7 +93,37 @@ struct kea_required {
 struct kea_both {
     struct kea_both *next;
     const char *name;
-    struct plan_name *first, *second; /* a client must be in one class of each */
+    /* A client must be in one class of each. Without @first, it must be in none of @second. */
+    struct plan_name *first, *second;
+};
+
+/* A subnet outside the shared networks. */
+struct kea_lone {
+    struct kea_lone *next; /* which Kea tries for the clients that this one does not admit */
+    struct tree *o;
+    const char *link; /* see kea_link_name(); nullptr also if other subnets take all its clients */
+    uint64_t id;
+    unsigned number; /* for the name of its network */
+    bool is_joined;  /* it is the @next of another */
+};
+
+/* What lets a client into a network of Kea, before its reservations are looked up. */
+enum kea_entry {
+    KEA_ENTRY_CLASS,   /* the classes of this scope, or of another that has some */
+    KEA_ENTRY_ADDRESS, /* those of the subnet in which the relay or the server has its address */
+    KEA_ENTRY_OPEN,    /* a subnet for all clients */
+};
+
+/* A subnet or shared network that was imported. */
+struct kea_place {
+    struct kea_place *next;
+    struct tree *o;
+    struct plan_network *network;
+    struct plan_subnet *subnet; /* nullptr for a shared network */
+    struct plan_name *classes;  /* to which @o itself is restricted */
+    enum kea_entry entry;
+    bool is_shared; /* a subnet of a shared network */
+    bool is_hidden; /* other subnets take all clients of the link that it names */
 };
 
 /* Which reservations Kea consults for the clients of a subnet. */
@@ -171,8 +202,9 @@ struct kea_lookup kea_lookup(struct tree *o, struct kea_lookup outer);
 /* Makes global reservations of @list, and puts those with an address into their subnets too. */
 void kea_distribute_global(struct kea_import *in, struct plan_reservation *list);
 
-/* Sorts the classes by their priority in Kea. */
-void kea_order_classes(struct kea_import *in);
+/* Sorts the classes by their priority in Kea, and reports the hosts for which they work otherwise.
+ * @global are the global reservations. */
+void kea_order_classes(struct kea_import *in, const struct plan_reservation *global);
 
 /* Propagates "always-send" and "never-send": they also apply to the same option in all inner
  * scopes, whatever these set. */
@@ -181,24 +213,49 @@ void kea_spread_flags(struct plan *p);
 /* Creates all classes. The networks and pools must exist already. */
 void kea_take_classes(struct kea_import *in);
 
-/*
- * Records that @network requires the classes that @o lists. If @o covers only a part of the
- * network, @siblings lists all pools or subnets at that level, and a class that not all of them
- * require is reported.
- */
+/* Records that @network requires the classes that @o lists. If @o is a subnet or pool, @subnets
+ * lists those of the network, and a class that not all of them require is reported. */
 void kea_take_required(
     struct kea_import *in,
     struct tree *o,
     const struct plan_network *network,
-    struct tree *siblings);
+    struct tree *subnets);
 
-/* Returns the classes that a pool, subnet or network @o is restricted to: a client must be in one
- * of its own and in one of @outer. Returns nullptr if there is no restriction. */
-struct plan_name *kea_access(struct kea_import *in, struct tree *o, struct plan_name *outer);
+/* Returns true if a pool, subnet or network @o is restricted to classes. */
+bool kea_is_restricted(struct tree *o);
+
+/* Returns these classes, or nullptr if there is no restriction. */
+struct plan_name *kea_access(struct kea_import *in, struct tree *o);
+
+/* Returns the classes for the clients that are in one of @outer and in one of @own. Either may be
+ * nullptr, for all clients. */
+struct plan_name *kea_within(struct kea_import *in, struct plan_name *outer, struct plan_name *own);
+
+/* Returns a class for the clients that are in none of @classes. */
+struct plan_name *kea_outside(struct kea_import *in, struct plan_name *classes);
 
 /* Parses the seconds @key, also when written as 600.0 or "600". Returns nullptr if unset, 0 or
  * invalid. */
 const char *kea_duration(struct kea_import *in, struct tree *o, const char *key);
+
+/* --- links --- */
+
+/* Returns the Interface-Id, relays or interface that a subnet or shared network names, as words for
+ * a note; or nullptr. */
+const char *kea_link_name(struct plan *p, struct tree *o);
+
+/* Returns the subnets of @list as an array, in which those of one link are chained. */
+struct kea_lone *kea_lone_subnets(struct kea_import *in, struct tree *list, unsigned *ret_n);
+
+/* Returns what lets clients into the subnets of a shared network. */
+enum kea_entry kea_entry_of(struct plan *p, struct tree *network);
+
+/* Imports the relays of all places. */
+void kea_take_relays(struct kea_import *in);
+
+/* Reports the places to which Kea admitted other clients than the nodes do. @by_reservation are the
+ * classes whose members depend on reservations. */
+void kea_note_entries(struct kea_import *in, const struct plan_name *by_reservation);
 
 /* --- IPv6 --- */
 
@@ -208,8 +265,12 @@ struct plan_pool *kea_add_pool6(struct kea_import *in, struct tree *o, struct pl
 struct plan_pool *kea_add_delegation(
     struct kea_import *in, struct tree *o, struct plan_subnet *subnet);
 
-/* Imports the relay addresses, interface-id and rapid-commit of a subnet or shared network. */
+/* Imports the relay addresses and the interface-id of a subnet or shared network. */
 void kea_take_link(struct kea_import *in, struct tree *o, struct plan_network *network);
+
+/* Reports what differs in networks of several subnets, whose prefix pools and reservations belong
+ * to the whole network here. */
+void kea_note_subnets6(struct plan *p);
 
 /* Creates a network per interface, for a stateless DHCPv6 server: options but no subnets. */
 void kea_take_stateless(struct kea_import *in, struct tree *dhcp6);
