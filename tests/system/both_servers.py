@@ -48,8 +48,7 @@ def begin_anew(lab, settings):
     node = lab.nodes[1]
     apply_settings(lab, settings)
     assert equal_rows(lab)
-    for (address,) in node.sql("select address from leases where state = 'bound'"):
-        call(node, "POST", f"/v1/leases/{address}:release", {"force": True})
+    call(node, "POST", "/v1/leases:release?state=bound", {"force": True})
 
 
 def import_file(tmp_path, kind, config):
@@ -65,20 +64,24 @@ def import_file(tmp_path, kind, config):
 
 
 @contextlib.contextmanager
-def lab_of_both():
-    with offline_ca_lab(nodes=1) as lab:
+def lab_of_both(families="4", has_auto_links=False):
+    with offline_ca_lab(nodes=1, families=families) as lab:
+        if has_auto_links:
+            lab.nodes[1].links = " auto\n"
         lab.start(START)
         lab.add_bridge("old")
         lab.old = f"{lab.prefix}old"
         lab.add_namespace(lab.old)
         lab.plug(lab.old, "lan0", "old", f"{ADDRESS}/24 brd +")
+        if lab.ipv6:
+            lab.ip(lab.old, "address", "add", f"{lab.nodes[1].address6}/64", "dev", "lan0")
         lab.askers = {"lan": lab.add_client("new", "00:16:3e:00:01:01"),
                       "old": lab.add_client("old", "00:16:3e:00:01:02", "old")}
         for namespace in lab.askers.values():
             lab.ip(namespace, "address", "add", f"{RELAY}/24", "dev", "eth0")
             lab.ip(namespace, "address", "add", f"{FAR}/24", "dev", "eth0")
         for namespace in (lab.old, lab.nodes[1].namespace):
-            lab.ip(namespace, "route", "add", "10.9.0.0/24", "via", RELAY, "dev", "lan0")
+            lab.ip(namespace, "route", "add", "10.9.0.0/16", "via", RELAY, "dev", "lan0")
         yield lab
         no_crash(lab)
 

@@ -3,6 +3,8 @@
 Each runs in a namespace of the lab on a LAN of its own, with the address that node 1 has on its LAN. So
 clients can ask both, and only the configuration tells their answers apart.
 """
+import contextlib
+import functools
 import glob
 import ipaddress
 import os
@@ -96,26 +98,34 @@ class Asker:
         self.name, self.mac, self.client_id = name, bytes.fromhex(mac.replace(":", "")), client_id
         self.options, self.relay, self.wanted, self.giaddr = list(options), relay, wanted, giaddr
 
-    def ask(self, lab, client_namespace, server_namespace, seconds=ANSWER_S):
-        """The ACK, or None when nobody answers."""
+    @contextlib.contextmanager
+    def plugged(self, lab, client_namespace, server_namespace):
+        """Gives a function that sends one message of a transaction, and returns the answer or None."""
         client = RawClient(lab, client_namespace, mac=self.mac, client_id=self.client_id)
         client.extra = [*self.options, (55, self.wanted)]
         client.takes_any_checksum = True
         how = {}
         if self.relay:
-            shown = lab.ip(server_namespace, "link", "show", "lan0")
-            mac = re.search(r"link/ether (\S+)", shown)[1]
             how = {"giaddr": self.giaddr, "source": RELAY, "ports": (67, 67), "to": ADDRESS,
-                   "to_mac": bytes.fromhex(mac.replace(":", ""))}
-        client.new_transaction()
-        client.send(DISCOVER, **how)
-        offer = client.receive(seconds, (OFFER,))
-        answer = None
-        if offer:
-            client.send(REQUEST, [(50, socket.inet_aton(offer.yiaddr)), (54, offer.options[54])], **how)
-            answer = client.receive(seconds, (ACK, NAK))
-        client.close()
+                   "to_mac": bytes.fromhex(mac_of(lab, server_namespace).replace(":", ""))}
+
+        def send(kind, seconds, address=None, options=()):
+            client.send(kind, [*([(50, socket.inet_aton(address))] if address else []), *options], **how)
+            return client.receive(seconds, (OFFER,) if kind == DISCOVER else (ACK, NAK))
+        with contextlib.closing(client):
+            yield send
+
+    def ask(self, lab, client_namespace, server_namespace, seconds=ANSWER_S):
+        """The ACK, or None when nobody answers."""
+        with self.plugged(lab, client_namespace, server_namespace) as send:
+            offer = send(DISCOVER, seconds)
+            answer = offer and send(REQUEST, seconds, offer.yiaddr, [(54, offer.options[54])])
         return answer if answer and answer.type == ACK else None
+
+
+@functools.cache
+def mac_of(lab, namespace):
+    return lab.mac(namespace, "lan0")
 
 
 def ranges_of(config):
