@@ -31,6 +31,7 @@ add_library(replication STATIC
   offline.c
   stopped_file.c
   stored_members.c
+  rest.c
   rivals.c
   rollback.c
   pending.c
@@ -54,6 +55,7 @@ add_library(replication STATIC
   guard/follower.c
   guard/guard.c
   guard/hang.c
+  guard/heartbeat.c
   guard/leader.c
   guard/transfer.c
   peer/connection.c
@@ -61,6 +63,7 @@ add_library(replication STATIC
   peer/free_space.c
   peer/handshake.c
   peer/host.c
+  peer/host_exit.c
   peer/host_fence.c
   peer/keys_file.c
   peer/loans_writer.c
@@ -76,6 +79,7 @@ add_library(replication STATIC
   peer/mesh_diagnosis.c
   peer/mesh_trust.c
   peer/node_uri.c
+  peer/patch.c
   peer/peer_files.c
   peer/places_file.c
   peer/reached_file.c

@@ -19,7 +19,7 @@
  * expiry, registering this node in the log, and tracking the leader.
  *
  * Expire lists its addresses, because with "expire up to n rows" the nodes could choose different
- * rows. The leader's scan may lag by half a minute, but expiring late is safe.
+ * rows. The leader's scan may lag by up to a minute, but expiring late is safe.
  *
  * A cluster at rest writes few entries, because an entry of 100 bytes costs a disk tens of
  * kilobytes, and no proof depends on the interval. Each node writes one at its start and after each
@@ -273,7 +273,8 @@ void upkeep_status_received(struct replica *r, unsigned member, const struct pee
     rollback_status_received(r, r->status.members[member].node, s);
     take_gossip(r, r->status.members[member].node, s);
     pass_on(r, member, s);
-    if (claim_received(r, member, &s->claims) || has_pending_read) {
+    if (claim_received(r, member, &s->claims) || has_pending_read ||
+        (is_leader && rest_may_send_early(r))) {
         replica_send_status(r);
     }
 }
@@ -589,4 +590,5 @@ void upkeep_tick(struct replica *r)
         replica_fatal(r, err_str(ERR_NOMEM));
     }
     register_node(r);
+    rest_tick(r, now);
 }

@@ -540,8 +540,8 @@ bool store_hides_expiry(const struct store *s)
     return instant_before(s->meta.cluster_time, s->last_expiry);
 }
 
-/* This scan must be fast: the event loop calls it twenty times a second, and answers no client
- * meanwhile. */
+/* This scan must be fast: the event loop calls it up to twenty times a second, and answers no
+ * client meanwhile. */
 unsigned store_expired(struct store *s, struct instant now, struct ip4 *out)
 {
     uint64_t n_slots = lease_table_slots(s->leases);

@@ -13,10 +13,10 @@ static void on_sent(struct raft_io_send *req, int status)
     raft_free(req);
 }
 
-/* Returns whether the follower with the progress @p has stored the whole log, which ends at
- * @last. */
-static bool is_idle(const struct raft *r, const struct raft_progress *p, raft_index last)
+bool guard_leader_is_idle(struct raft *r, const struct raft_progress *p)
 {
+    const raft_index last = raft_last_index(r);
+
     return p->state == GUARD_PROGRESS_PIPELINE && p->match_index == last &&
            guard_log_term(r, last) != 0;
 }
@@ -53,7 +53,8 @@ void guard_leader_send_commit(struct guard *g)
         struct guard_follower *f = to->id == r->id ? nullptr : guard_leader_follower(g, to->id);
 
         if (f != nullptr && f->commit_sent < r->commit_index &&
-            is_idle(r, &r->leader_state.progress[i], last) && guard_acts(g, GUARD_COMMIT_SENT)) {
+            guard_leader_is_idle(r, &r->leader_state.progress[i]) &&
+            guard_acts(g, GUARD_COMMIT_SENT)) {
             f->commit_sent = r->commit_index;
             send_commit(g, to, last);
         }

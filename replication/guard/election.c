@@ -172,7 +172,7 @@ static void campaign_last(struct guard *g)
  * Makes a node that campaigns last forget a silent leader, so that it can vote. libraft refuses
  * votes until its own election timeout has expired, which is too late on such a node. So it waits
  * only for the shortest timeout (thesis 4.2.3), less the time by which its last heartbeat may have
- * come after the candidate's.
+ * come after the candidate's. Heartbeats that are left out lengthen both alike.
  */
 static void forget_silent_leader(struct guard *g)
 {

@@ -123,6 +123,7 @@ static void tick(struct raft_io *io)
     guard_hang_tick(g);
     guard_election_tick(g);
     guard_follower_tick(g);
+    guard_heartbeat_tick(g);
     g->inner.tick(io);
     guard_poll(g);
 }
@@ -206,6 +207,7 @@ static void wrap(struct guard *g, struct raft_io *io)
     g->inner.snapshot_put = io->snapshot_put;
     g->inner.set_term = io->set_term;
     g->inner.set_vote = io->set_vote;
+    g->inner.random = io->random;
     io->start = start;
     io->load = guard_load;
     io->send = send;
@@ -214,6 +216,7 @@ static void wrap(struct guard *g, struct raft_io *io)
     io->snapshot_put = guard_snapshot_put;
     io->set_term = guard_set_term;
     io->set_vote = guard_set_vote;
+    io->random = guard_heartbeat_random;
 }
 
 int guard_new(

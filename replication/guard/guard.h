@@ -80,6 +80,10 @@ struct guard_options {
     /* Returns true, and fills @ret_owed, if the log may lack entries that this node acknowledged
      * before its data directory was rolled back. May be nullptr. */
     bool (*owes)(void *data, struct guard_owed *ret_owed);
+    /* Returns whether follower @id answers within a heartbeat interval, and has this option too.
+     * Some heartbeats to it are then left out. May be nullptr. */
+    bool (*is_near)(void *data, raft_id id);
+    void (*beats)(void *data);   /* this tick sends such a follower a heartbeat */
     bool campaigns_last;         /* let the other voters win elections, as a witness does */
     uint64_t rules_off;          /* one bit per rule, for the tests that show why each is needed */
     unsigned append_entries_max; /* 0: the default */

@@ -82,6 +82,7 @@ void guard_leader_append(struct guard *g, struct raft_message *m)
 {
     unsigned n;
 
+    guard_leader_follower(g, m->server_id)->owes_result = true;
     keep_vote(g, m);
     n = bounded_length(g, &m->append_entries);
     if (n < m->append_entries.n_entries && guard_acts(g, GUARD_APPEND_BOUND)) {
@@ -246,6 +247,7 @@ bool guard_leader_result(struct guard *g, struct raft_message *m)
         return true;
     }
     guard_leader_follower(g, m->server_id)->has_answered = true;
+    guard_leader_follower(g, m->server_id)->owes_result = false;
     if (result->rejected > 0) {
         handle_rejection(g, &r->leader_state.progress[from], result);
         return true;

@@ -34,6 +34,8 @@ struct guard_follower {
     raft_index commit_sent; /* commit index last sent between heartbeats */
     raft_index resume;      /* nextIndex after a shortened AppendEntries; 0: none */
     uint64_t match_turn;    /* value of `n_matches` when its matchIndex last grew */
+    raft_time skipped_at;   /* when a heartbeat to it was last left out */
+    bool owes_result;       /* none has come since the last AppendEntries */
     bool has_answered;      /* to this leader */
     bool has_deferred;      /* `deferred` is valid */
     /* its best result, kept back until an entry of our term is stored */
@@ -85,6 +87,7 @@ struct guard {
             raft_index *,
             struct raft_entry *[],
             size_t *);
+        int (*random)(struct raft_io *, int, int);
         raft_io_tick_cb tick;
         raft_io_recv_cb receive;
     } inner;
@@ -181,6 +184,10 @@ void guard_hang_ends(struct guard *g, const struct guard_append *a);
 void guard_hang_tick(struct guard *g);
 bool guard_hang_receive(struct guard *g, struct raft_message *m); /* false: dropped */
 
+/* heartbeat.c */
+int guard_heartbeat_random(struct raft_io *io, int min, int max); /* draws an election timeout */
+void guard_heartbeat_tick(struct guard *g);
+
 /* follower.c. The bool functions return false if the message must not be passed on. */
 
 /* Adjusts a received AppendEntries, and notes how far it reaches. */
@@ -200,6 +207,8 @@ enum { GUARD_PROGRESS_PROBE = 0, GUARD_PROGRESS_PIPELINE = 1, GUARD_PROGRESS_SNA
 
 /* Returns the state of follower @id, which is created empty on first use. */
 struct guard_follower *guard_leader_follower(struct guard *g, raft_id id);
+/* Returns whether the follower with the progress @p has stored the whole log (commit.c). */
+bool guard_leader_is_idle(struct raft *r, const struct raft_progress *p);
 /* Handles a received AppendEntries result. Returns false if libraft must not see it yet. */
 bool guard_leader_result(struct guard *g, struct raft_message *m);
 /* Shortens an AppendEntries that is about to be sent, if a rule requires that. */

@@ -76,6 +76,7 @@ struct connection *connection_free(struct connection *c)
     if (c != nullptr) {
         transport_deinit(&c->transport);
         frame_reader_deinit(&c->reader);
+        patch_bases_deinit(&c->sent);
         free(c);
     }
     return nullptr;
@@ -105,7 +106,7 @@ static void on_arrived(void *data, size_t n)
     struct bytes message;
     int r = 0;
 
-    /* any bytes count: on a slow path, one long message can_queue seconds */
+    /* any bytes count: on a slow path, one long message can take seconds */
     if (c->state == CONNECTION_UP) {
         c->received_at = uv_now(c->transport.tcp.loop);
     }
@@ -118,6 +119,9 @@ static void on_arrived(void *data, size_t n)
     }
     if (r == FRAME_GARBAGE) {
         refuse(c, TLS_GARBAGE);
+    } else if (r == ERR_NOMEM) {
+        c->lacks_memory = true;
+        connection_close(c);
     }
 }
 
@@ -243,6 +247,13 @@ static bool can_queue(const struct connection *c, size_t n)
            !c->closes_when_sent && c->n_queued + n <= CONNECTION_QUEUE_MAX;
 }
 
+/* Returns whether @m is of a kind that a node at rest repeats. */
+static bool is_periodic(const struct peer_message *m)
+{
+    return m->kind == PEER_STATUS || m->kind == PEER_APPEND_RESULT ||
+           (m->kind == PEER_APPEND && m->append.n == 0);
+}
+
 int connection_send(
     struct connection *c,
     const struct peer_message *m,
@@ -273,6 +284,9 @@ int connection_send(
     b = c->bundle;
     frame_write_header(b->bytes + b->n, size);
     (void)peer_encode(m, b->bytes + b->n + FRAME_HEADER);
+    if (c->takes_patches && is_periodic(m)) {
+        n = frame_shorten(&c->sent, b->bytes + b->n, n);
+    }
     b->n += n;
     c->n_queued += n;
     if (b->n >= CONNECTION_BUNDLE_MAX) {

@@ -60,6 +60,7 @@ struct connection {
     bool lacks_memory;       /* it closes because an arriving message did not fit in memory */
     bool is_unauthenticated; /* accepted, and no valid Hello yet */
     bool closes_when_sent;
+    bool takes_patches;  /* the peer does, by its Hello */
     bool lacks_settings; /* one side refuses the other, and the peer has no settings */
     uint32_t node;       /* the peer, as dialled or from its Hello; 0: not known yet */
     uint64_t incarnation, boot_id, members_index; /* from its Hello */
@@ -68,6 +69,7 @@ struct connection {
     int error;                           /* libuv's error if connecting failed; 0: none */
     size_t n_queued;                     /* bytes that the kernel has not taken yet */
     struct bundle *bundle;               /* frames not yet written; nullptr: none */
+    struct patch_bases sent;
     struct frame_reader reader;
 };
 

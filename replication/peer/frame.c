@@ -11,6 +11,9 @@
 /* The bytes of a header before the length. */
 static const uint8_t fixed[] = { 'L', 'H', FRAME_VERSION, FRAME_MESSAGE };
 
+constexpr size_t TYPE_AT = 3;
+constexpr size_t PATCH_HEADER = 2;
+
 static_assert(sizeof fixed + sizeof(uint32_t) == FRAME_HEADER, "the length ends the header");
 
 void frame_reader_init(struct frame_reader *r, size_t message_max)
@@ -21,6 +24,7 @@ void frame_reader_init(struct frame_reader *r, size_t message_max)
 void frame_reader_deinit(struct frame_reader *r)
 {
     free(r->buffer);
+    patch_bases_deinit(&r->bases);
     *r = (struct frame_reader){};
 }
 
@@ -41,9 +45,14 @@ static int resize(struct frame_reader *r, size_t size)
     return 0;
 }
 
+static bool is_authenticated(const struct frame_reader *r)
+{
+    return r->message_max > FRAME_HANDSHAKE_MAX;
+}
+
 int frame_reader_buffer(struct frame_reader *r, uint8_t **ret_at, size_t *ret_n)
 {
-    size_t least = r->message_max <= FRAME_HANDSHAKE_MAX ? FRAME_READ_MIN : FRAME_READ_MAX;
+    size_t least = is_authenticated(r) ? FRAME_READ_MAX : FRAME_READ_MIN;
 
     r->n -= r->used;
     if (r->used > 0 && r->n > 0) {
@@ -69,11 +78,31 @@ void frame_reader_filled(struct frame_reader *r, size_t n)
 }
 
 /* Checks the fixed bytes of a header, as many as have arrived. */
-static bool is_garbage(struct bytes header)
+static bool is_garbage(const struct frame_reader *r, struct bytes header)
 {
-    size_t n = header.n < sizeof fixed ? header.n : sizeof fixed;
+    if (header.n <= TYPE_AT) {
+        return memcmp(header.at, fixed, header.n) != 0;
+    }
 
-    return memcmp(header.at, fixed, n) != 0;
+    const uint8_t type = header.at[TYPE_AT];
+
+    return memcmp(header.at, fixed, TYPE_AT) != 0 ||
+           !(type == FRAME_MESSAGE || (type == FRAME_BASE && is_authenticated(r)));
+}
+
+/* Does what frame_reader_next() does, for the patch at the beginning of @rest. */
+static int next_patch(struct frame_reader *r, struct bytes rest, struct bytes *ret_message)
+{
+    if (rest.n < PATCH_HEADER || rest.n - PATCH_HEADER < rest.at[1]) {
+        return FRAME_MORE;
+    }
+
+    struct patch p = { .base = (uint8_t)(rest.at[0] - FRAME_PATCH), .n = rest.at[1] };
+
+    memcpy(p.runs, rest.at + PATCH_HEADER, p.n);
+    r->used += PATCH_HEADER + p.n;
+    *ret_message = patch_apply(&r->bases, &p);
+    return ret_message->n > 0 ? 0 : FRAME_GARBAGE;
 }
 
 int frame_reader_next(struct frame_reader *r, struct bytes *ret_message)
@@ -85,7 +114,10 @@ int frame_reader_next(struct frame_reader *r, struct bytes *ret_message)
     if (rest.n == 0) {
         return FRAME_MORE;
     }
-    if (is_garbage(rest)) {
+    if (rest.at[0] >= FRAME_PATCH && is_authenticated(r)) {
+        return next_patch(r, rest, ret_message);
+    }
+    if (is_garbage(r, rest)) {
         return FRAME_GARBAGE;
     }
     if (header.overrun) {
@@ -99,7 +131,10 @@ int frame_reader_next(struct frame_reader *r, struct bytes *ret_message)
     }
     *ret_message = bytes_slice(rest, FRAME_HEADER, length);
     r->used += FRAME_HEADER + length;
-    return 0;
+    if (rest.at[TYPE_AT] != FRAME_BASE) {
+        return 0;
+    }
+    return length > 0 ? patch_bases_add(&r->bases, *ret_message) : FRAME_GARBAGE;
 }
 
 void frame_write_header(uint8_t out[FRAME_HEADER], size_t message_size)
@@ -109,4 +144,20 @@ void frame_write_header(uint8_t out[FRAME_HEADER], size_t message_size)
     require(message_size <= UINT32_MAX);
     memcpy(out, fixed, sizeof fixed);
     memcpy(out + sizeof fixed, &length, sizeof length);
+}
+
+size_t frame_shorten(struct patch_bases *bases, uint8_t *frame, size_t n)
+{
+    const struct bytes message = bytes_of(frame + FRAME_HEADER, n - FRAME_HEADER);
+    struct patch p;
+
+    if (!patch_make(bases, message, &p)) {
+        frame[TYPE_AT] = patch_bases_add(bases, message) == 0 ? FRAME_BASE : FRAME_MESSAGE;
+        return n;
+    }
+    (void)patch_apply(bases, &p);
+    frame[0] = (uint8_t)(FRAME_PATCH + p.base);
+    frame[1] = p.n;
+    memcpy(frame + PATCH_HEADER, p.runs, p.n);
+    return PATCH_HEADER + p.n;
 }

@@ -2,16 +2,22 @@
 #define REPLICATION_PEER_FRAME_H
 
 #include "base/bytes.h"
+#include "replication/peer/patch.h"
 
 /*
  * Framing of peer messages on the TCP stream: the header {"LH", u8 version, u8 type, u32 length},
  * then the message. Pure: no sockets.
  *
+ * An authenticated peer may also send a message as a patch (patch.h). That frame is {u8 FRAME_PATCH
+ * + base, u8 length}, and the runs.
+ *
  * The reader's buffer grows with the bytes received, never with the length that a header announces.
  */
 constexpr int FRAME_HEADER = 8;
 constexpr int FRAME_VERSION = 1;
-constexpr int FRAME_MESSAGE = 1;          /* the only type: an encoded PeerMessage */
+constexpr int FRAME_MESSAGE = 1; /* a type: an encoded PeerMessage */
+constexpr int FRAME_BASE = 2;    /* the other type: the same, to be kept as a base of patches */
+constexpr int FRAME_PATCH = 0x80;
 constexpr int FRAME_HANDSHAKE_MAX = 512;  /* longest message before the peer is authenticated */
 constexpr int FRAME_READ_MIN = 4 * 1024;  /* buffer for one read before authentication */
 constexpr int FRAME_READ_MAX = 64 * 1024; /* the same after authentication */
@@ -21,6 +27,7 @@ struct frame_reader {
     size_t size, n; /* the buffer's size, and the bytes in it */
     size_t used;    /* of those, already returned as frames */
     size_t message_max;
+    struct patch_bases bases;
 };
 
 enum frame_outcome {
@@ -41,9 +48,14 @@ void frame_reader_set_max(struct frame_reader *r, size_t message_max);
 /* Records that @n bytes were read into the buffer. */
 void frame_reader_filled(struct frame_reader *r, size_t n);
 
-/* Gets the next message, which points into the buffer. Returns 0 or a frame_outcome. */
+/* Gets the next message, which is valid until the next call. Returns 0, ERR_NOMEM or a
+ * frame_outcome. */
 [[nodiscard]] int frame_reader_next(struct frame_reader *r, struct bytes *ret_message);
 
 void frame_write_header(uint8_t out[FRAME_HEADER], size_t message_size);
+
+/* Rewrites the @n bytes of @frame as a patch to one of @bases, or else makes its message a base.
+ * Returns its new length. The frame must then be sent. */
+size_t frame_shorten(struct patch_bases *bases, uint8_t *frame, size_t n);
 
 #endif

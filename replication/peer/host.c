@@ -15,6 +15,7 @@
 #include "replication/dir_switch.h"
 #include "replication/guard/guard.h"
 #include "replication/peer/free_space.h"
+#include "replication/peer/host_exit.h"
 #include "replication/peer/host_fence.h"
 #include "replication/peer/keys_file.h"
 #include "replication/peer/loans_writer.h"
@@ -41,7 +42,9 @@ struct host {
     struct replica *replica;
     struct store_checkpointer *checkpointer;
     uv_prepare_t turn;
-    uv_timer_t tick, slow;         /* every HOST_TICK_MS, and every HOST_CHECKPOINT_MS */
+    uv_timer_t tick;               /* for the ticks between those of Raft */
+    uint64_t tick_at, slow_at;     /* uv_now(); when these are due */
+    bool is_owner_busy;            /* by the result of ops.tick */
     uv_work_t warming, checkpoint; /* `warming` is an empty job that starts libuv's workers */
     bool is_warming, is_checkpointing;
     int checkpoint_result;
@@ -254,31 +257,11 @@ static void peer_changed(void *data, uint32_t node, bool is_up)
     replica_peer_changed(((struct host *)data)->replica, node, is_up);
 }
 
-const char host_not_admitted[] = "a member of the cluster refuses this node";
-
-/*
- * Handles a peer's refusal of this node. If the log does not record this node, it exits, so that
- * the operator learns why. Otherwise it keeps running unless it was removed, because the peer may
- * be the one that is wrong.
- */
 static void refused(void *data, uint32_t node, const struct peer_refusal *refusal)
 {
     struct host *h = data;
-    char text[LOG_TEXT_MAX];
 
-    if (refusal->is_removed) {
-        replica_end_removed(h->replica);
-    }
-    if (replica_is_named(h->replica) || h->config.replica.joins || h->config.replica.rejoins ||
-        replica_stands_back(h->replica)) {
-        return; /* a joining node waits until it is added */
-    }
-    log_error(
-        "not-admitted",
-        "peer=%u reason=\"%s\" next=\"check node, data and the cluster's name in node.yaml\"",
-        node,
-        log_reason(refusal->reason, text, sizeof text));
-    h->ops.fatal(h->ops.data, host_not_admitted);
+    host_exit_if_refused(&h->config, &h->ops, h->replica, node, refusal);
 }
 
 static void foreign(void *data, uint32_t node)
@@ -327,23 +310,6 @@ static void check_clock(struct host *h)
 {
     h->is_clock_behind =
         log_clock_check(h->store, h->tls, turn_clock_wall(h->config.clock), h->is_clock_behind);
-}
-
-/* Ends the process if the log has commands from a later start of this node, because this start
- * could never get one accepted. */
-static void check_boot_id(struct host *h)
-{
-    if (!replica_is_outdated(h->replica)) {
-        return;
-    }
-    log_warning(
-        "start-outdated",
-        "node=%u reason=\"its disk is new or was restored while its clock was behind, or its "
-        "running VM was reverted to a snapshot: the log has later commands of this node, and takes "
-        "no leases from an earlier state of it\" next=\"the node ends; start it again\"",
-        h->config.replica.node);
-    (void)store_commit(h->store); /* the next start derives a later boot id from the database */
-    h->ops.fatal(h->ops.data, "the log has later commands of this node");
 }
 
 /*
@@ -427,6 +393,18 @@ static void bound_wal(struct host *h)
     }
 }
 
+static void on_tick(uv_timer_t *timer);
+
+/* Sets the time of the next tick, in case that of Raft does not come first. */
+static void schedule_tick(struct host *h)
+{
+    const uint64_t now = uv_now(h->config.loop);
+    const uint64_t ms = h->tick_at > now ? h->tick_at - now : 0;
+    const uint64_t rest_ms = h->is_owner_busy ? 0 : replica_rest_ms(h->replica);
+
+    (void)uv_timer_start(&h->tick, on_tick, ms > rest_ms ? ms : rest_ms, 0);
+}
+
 /* Ends a turn of the loop. The database commit comes last: it is slow, and no client waits. */
 static void on_turn(uv_prepare_t *handle)
 {
@@ -441,6 +419,7 @@ static void on_turn(uv_prepare_t *handle)
         replica_commit(h->replica);
     }
     bound_wal(h);
+    schedule_tick(h);
 }
 
 /* Fits the log's segments and the reserve to the number of leases, and checks the reserve. */
@@ -506,10 +485,35 @@ static void start_checkpoint(struct host *h)
     }
 }
 
-static void on_tick(uv_timer_t *timer)
+/* Does the work of every HOST_CHECKPOINT_MS. */
+static void tick_slowly(struct host *h)
 {
-    struct host *h = timer->data;
+    check_space(h);
+    if (free_space_tick(&h->space, h->replica, host_lacks_log(h)) && h->ops.restart != nullptr) {
+        host_end_run(h);
+        h->ops.restart(h->ops.data);
+    }
+    check_clock(h);
+    host_exit_if_outdated(&h->config, &h->ops, h->replica, h->store);
+    host_fence_dial_formers(h->mesh, h->store, h->config.replica.node);
+    if (record_log(h) != 0) {
+        host_fatal(h, "the file `identity` cannot be written");
+    }
+    start_checkpoint(h);
+}
 
+static void tick(void *data)
+{
+    struct host *h = data;
+    const uint64_t now = uv_now(h->config.loop);
+
+    if (h->is_closing) {
+        return;
+    }
+    (void)uv_timer_stop(&h->tick);
+    h->tick_at = now + HOST_TICK_MS;
+    mesh_tick(h->mesh);
+    h->is_owner_busy = h->ops.tick != nullptr && h->ops.tick(h->ops.data);
     if (store_applied_index(h->store) != h->space_index || h->space.is_shrinking) {
         check_space(h); /* a storm can use up a small reserve within a second */
     }
@@ -520,24 +524,15 @@ static void on_tick(uv_timer_t *timer)
     if (peer_files_are_urgent(&h->files, h->replica)) {
         start_checkpoint(h); /* save now: the peer that reported it may be down at our next start */
     }
+    if (now >= h->slow_at) {
+        h->slow_at = now + HOST_CHECKPOINT_MS;
+        tick_slowly(h);
+    }
 }
 
-static void on_slow(uv_timer_t *timer)
+static void on_tick(uv_timer_t *timer)
 {
-    struct host *h = timer->data;
-
-    check_space(h);
-    if (free_space_tick(&h->space, h->replica, host_lacks_log(h)) && h->ops.restart != nullptr) {
-        host_end_run(h);
-        h->ops.restart(h->ops.data);
-    }
-    check_clock(h);
-    check_boot_id(h);
-    host_fence_dial_formers(h->mesh, h->store, h->config.replica.node);
-    if (record_log(h) != 0) {
-        host_fatal(h, "the file `identity` cannot be written");
-    }
-    start_checkpoint(h);
+    tick(timer->data);
 }
 
 /* ---- Opening the data directory and the Raft log */
@@ -644,6 +639,7 @@ static int open_disk(struct host *h)
         .dir = dir,
         .data = h,
         .send = send_raft,
+        .ticked = tick,
         .fatal = host_fatal,
         .loaded = h->identity.is_formed && !host_lacks_log(h) ? on_log_loaded : nullptr,
     };
@@ -858,15 +854,12 @@ static void start_timers(struct host *h)
 {
     (void)uv_prepare_init(h->config.loop, &h->turn);
     (void)uv_timer_init(h->config.loop, &h->tick);
-    (void)uv_timer_init(h->config.loop, &h->slow);
-    h->n_handles += 3;
+    h->n_handles += 2;
     h->turn.data = h;
     h->tick.data = h;
-    h->slow.data = h;
     h->checkpoint.data = h;
     (void)uv_prepare_start(&h->turn, on_turn);
-    (void)uv_timer_start(&h->tick, on_tick, 0, HOST_TICK_MS);
-    (void)uv_timer_start(&h->slow, on_slow, HOST_CHECKPOINT_MS, HOST_CHECKPOINT_MS);
+    h->slow_at = uv_now(h->config.loop) + HOST_CHECKPOINT_MS;
 }
 
 /* Frees everything after a refusal. A failure after Raft has started ends the process instead. */
@@ -976,7 +969,6 @@ void host_close(struct host *h, void (*closed)(void *data), void *data)
     h->closed_data = data;
     uv_close((uv_handle_t *)&h->turn, on_handle_closed);
     uv_close((uv_handle_t *)&h->tick, on_handle_closed);
-    uv_close((uv_handle_t *)&h->slow, on_handle_closed);
     settings_ahead_close(&h->ahead, on_ahead_closed, h);
     mesh_close(h->mesh, on_mesh_closed, h);
 }

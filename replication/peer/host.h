@@ -13,9 +13,11 @@
  *
  * It wires together the data directory's identity, the certificates, Raft's disk, the peer
  * connections (mesh) and the replica. Before the loop blocks, it calls replica_turn(), sends the
- * resulting messages, and then lets the replica commit to the database. It also calls
- * replica_tick() every HOST_TICK_MS, monitors free disk space, and runs WAL checkpoints on a
- * worker.
+ * resulting messages, and then lets the replica commit to the database. It also monitors free disk
+ * space, and runs WAL checkpoints on a worker.
+ *
+ * Waking up is most of what an idle node does, so all periodic work shares one tick. That follows
+ * each tick of Raft. Unless the node is at rest, it also comes HOST_TICK_MS after the last one.
  */
 struct host;
 
@@ -48,6 +50,9 @@ struct host_ops {
     [[gnu::noreturn]] void (*fatal)(void *data, const char *reason);
     /* Sends the Wake-on-LAN packet that another node requests. May be nullptr. */
     void (*wake)(void *data, const struct peer_wake *wake);
+    /* Does the owner's periodic work. Returns whether the next tick must come within HOST_TICK_MS.
+     * May be nullptr. */
+    bool (*tick)(void *data);
     /* Sends the replies to clients of this loop iteration. May be nullptr. */
     void (*flush)(void *data);
     /* Restarts the process, which must not answer another client: a recovery has replaced the

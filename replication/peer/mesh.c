@@ -330,13 +330,14 @@ static bool is_replaced(struct mesh *m, struct connection *c)
     return true;
 }
 
-/* Closes silent connections, runs the periodic checks, and dials the peers that are due. */
-static void on_tick(uv_timer_t *timer)
+void mesh_tick(struct mesh *m)
 {
-    struct mesh *m = timer->data;
     uint64_t now = uv_now(m->config.loop);
     struct connection *c;
 
+    if (m->is_closing) {
+        return;
+    }
     TAILQ_FOREACH(c, &m->connections, link)
     {
         if (is_silent(c, now)) {
@@ -460,20 +461,17 @@ int mesh_open(struct mesh *m)
     if (uv_tcp_init_ex(m->config.loop, &m->listener, address.ss_family) != 0) {
         return ERR_IO;
     }
-    (void)uv_timer_init(m->config.loop, &m->tick);
     (void)uv_timer_init(m->config.loop, &m->later);
     (void)uv_timer_init(m->config.loop, &m->release);
     (void)uv_prepare_init(m->config.loop, &m->flush);
     m->listener.data = m;
-    m->tick.data = m;
     m->later.data = m;
     m->release.data = m;
     m->flush.data = m;
-    m->n_handles = 5;
+    m->n_handles = 4;
     m->is_open = true;
     m->certificates_at = uv_now(m->config.loop) + MESH_CERTIFICATES_MS;
     (void)uv_prepare_start(&m->flush, on_flush);
-    (void)uv_timer_start(&m->tick, on_tick, 0, MESH_TICK_MS);
     return mesh_listen(m, &address, on_connection);
 }
 
@@ -496,7 +494,6 @@ void mesh_close(struct mesh *m, void (*closed)(void *data), void *data)
     if (!m->is_listening_anew) { /* else it is already closing */
         uv_close((uv_handle_t *)&m->listener, on_handle_closed);
     }
-    uv_close((uv_handle_t *)&m->tick, on_handle_closed);
     uv_close((uv_handle_t *)&m->later, on_handle_closed);
     uv_close((uv_handle_t *)&m->release, on_handle_closed);
     uv_close((uv_handle_t *)&m->flush, on_handle_closed);

@@ -31,8 +31,7 @@ constexpr int MESH_REFUSED_RETRY_MS = 1000; /* after the peer has refused us */
 /* until a node dials a peer that should have dialled it */
 constexpr int MESH_REVERSE_DIAL_MS = 3000;
 constexpr int MESH_DIAL_MISSING_MS = 500; /* the same, after another peer has connected */
-constexpr int MESH_BATCH_MS = 20; /* longest delay of a non-urgent Raft message under load */
-constexpr int MESH_TICK_MS = 50;
+constexpr int MESH_BATCH_MS = 20;  /* longest delay of a non-urgent Raft message under load */
 constexpr int MESH_SEGMENT = 1220; /* TCP payload at an MTU of 1280, IPv6's minimum (RFC 8200) */
 /* fallback MSS after a stuck connection; the default of RFC 9293, 3.7.1 */
 constexpr int MESH_SEGMENT_SMALL = 536;
@@ -116,9 +115,13 @@ struct mesh_ops {
 /* Frees @m. Call it only if @m was never opened, or after mesh_close() has finished. */
 struct mesh *mesh_free(struct mesh *m);
 
-/* Starts listening, even on an address that this host does not have yet, and dials the peers.
- * Returns 0 or ERR_IO (logged with the fix). */
+/* Starts listening, even on an address that this host does not have yet. Returns 0 or ERR_IO
+ * (logged with the fix). */
 [[nodiscard]] int mesh_open(struct mesh *m);
+
+/* Closes silent connections, runs the periodic checks, and dials the peers that are due. Call it
+ * every 50 ms while a peer is missing, and otherwise a few times a second. */
+void mesh_tick(struct mesh *m);
 
 /* Closes all connections and runs all pending callbacks. @closed is called from the loop. */
 void mesh_close(struct mesh *m, void (*closed)(void *data), void *data);

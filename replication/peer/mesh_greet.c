@@ -255,6 +255,7 @@ static void receive_hello(struct mesh *m, struct connection *c, const struct pee
     c->node = h->node;
     c->incarnation = h->incarnation;
     c->boot_id = h->boot_id;
+    c->takes_patches = h->level >= PEER_LEVEL_QUIET;
     c->members_index = h->members_index;
     c->cluster_id = h->cluster_id;
     c->own_cluster_id = m->ops.cluster_id(m->ops.data);

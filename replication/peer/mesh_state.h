@@ -97,9 +97,9 @@ struct mesh {
     struct connection_list connections;
     unsigned n_unauthenticated;
     uv_tcp_t listener;
-    uv_timer_t tick, later, release;
+    uv_timer_t later, release;
     uv_prepare_t flush;
-    unsigned n_handles; /* how many of the five libuv handles above are open */
+    unsigned n_handles; /* how many of the four libuv handles above are open */
     struct failed_send *failed;
     struct naming naming;
     struct log_limit log_limit;          /* for refusals of unauthenticated peers */

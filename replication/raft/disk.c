@@ -41,6 +41,7 @@ struct raft_disk {
     char dir[PATH_MAX];
     struct vote_record record;
     raft_io_recv_cb receive; /* nullptr: not started, or closing */
+    raft_io_tick_cb tick;
     raft_io_close_cb closed;
     uv_timer_t settling;
     bool is_settling;
@@ -90,6 +91,16 @@ static struct raft_disk *disk_of(struct raft_io *io)
     return (struct raft_disk *)(void *)io;
 }
 
+static void disk_tick(struct raft_io *io)
+{
+    struct raft_disk *d = disk_of(io);
+
+    d->tick(io);
+    if (d->options.ticked != nullptr) {
+        d->options.ticked(d->options.data);
+    }
+}
+
 static int disk_start(
     struct raft_io *io, unsigned ms, raft_io_tick_cb tick, raft_io_recv_cb receive)
 {
@@ -97,7 +108,8 @@ static int disk_start(
 
     log_info("log-writes", "mode=%s", raft_write_mode_name());
     d->receive = receive;
-    return d->uv_start(io, ms, tick, receive);
+    d->tick = tick;
+    return d->uv_start(io, ms, disk_tick, receive);
 }
 
 /* NOLINTNEXTLINE(readability-function-size): the signature is the library's */

@@ -30,6 +30,7 @@ struct raft_disk_options {
         struct raft_io_send *request,
         const struct raft_message *message,
         raft_io_send_cb sent);
+    void (*ticked)(void *data); /* follows each tick of libraft; may be nullptr */
     /* Reports what a start has loaded. All entries were read without an error, but some may be
      * missing. May be nullptr. */
     void (*loaded)(void *data, const struct loaded_log *log);

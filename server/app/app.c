@@ -261,8 +261,6 @@ static void begin_stop(struct app *a)
         udp6_stop(a->udp6);
     }
     (void)replica_step_down(host_replica(a->host));
-    (void)uv_timer_set_repeat(&a->tick, TICK_MS / 5);
-    (void)uv_timer_again(&a->tick);
 }
 
 void app_restart(struct app *a)
@@ -292,15 +290,8 @@ static void on_hangup(uv_signal_t *handle, int)
     ddns_reload(a->ddns);
 }
 
-static void on_tick(uv_timer_t *timer)
+static void tick_components(struct app *a)
 {
-    struct app *a = timer->data;
-
-    if (a->is_stopping) {
-        exchanges_record(a->exchanges);
-        stop_tick(a);
-        return;
-    }
     udp_refresh(a->udp);
     app_load_tick(a);
     app_links_tick(a);
@@ -325,6 +316,27 @@ static void on_tick(uv_timer_t *timer)
     app_recover_tick(a);
     app_collisions_tick(a);
     app_own_address_tick(a);
+}
+
+/* Serves as host_ops.tick. The components get the first tick in each period of TICK_MS. */
+static bool tick(void *data)
+{
+    struct app *a = data;
+    const uint64_t now = uv_now(&a->loop);
+
+    if (a->is_stopping) {
+        exchanges_record(a->exchanges);
+        stop_tick(a);
+        return true;
+    }
+
+    const bool has_service_address = app_service_tick(a);
+
+    if (now >= a->tick_at) {
+        a->tick_at = (now - a->tick_at < TICK_MS ? a->tick_at : now) + TICK_MS;
+        tick_components(a);
+    }
+    return has_service_address || a->is_stopping || !exchanges_is_quiet(a->exchanges);
 }
 
 /* ---- Startup */
@@ -484,6 +496,7 @@ static int open_host(struct app *a)
         .denies_claim = denies_claim,
         .wake = app_wake_for_peer,
         .fatal = app_fatal,
+        .tick = tick,
         .flush = flush,
         .restart = restart,
     };
@@ -623,14 +636,11 @@ static int start_loop(struct app *a)
     a->terminate.data = a;
     a->interrupt.data = a;
     a->hangup.data = a;
-    a->tick.data = a;
     if (uv_signal_init(&a->loop, &a->terminate) != 0 ||
         uv_signal_init(&a->loop, &a->interrupt) != 0 || uv_signal_init(&a->loop, &a->hangup) != 0 ||
-        uv_timer_init(&a->loop, &a->tick) != 0 || app_load_open(a) != 0 ||
-        uv_signal_start(&a->terminate, on_signal, SIGTERM) != 0 ||
+        app_load_open(a) != 0 || uv_signal_start(&a->terminate, on_signal, SIGTERM) != 0 ||
         uv_signal_start(&a->interrupt, on_signal, SIGINT) != 0 ||
-        uv_signal_start(&a->hangup, on_hangup, SIGHUP) != 0 ||
-        uv_timer_start(&a->tick, on_tick, 0, TICK_MS) != 0) {
+        uv_signal_start(&a->hangup, on_hangup, SIGHUP) != 0) {
         log_error("no-loop", "reason=\"%s\"", strerror(errno));
         return APP_INTERNAL;
     }

@@ -9,8 +9,6 @@
 /* Failover of the service addresses (virtual IPs): connects service.h to the interfaces and to the
  * choice of the holder. */
 
-constexpr int SERVICE_TICK_MS = 50;
-
 static const struct network *network_of(const struct app *a, unsigned link)
 {
     return network_map_by_name(store_map(a->store), a->file->value.links[link].network);
@@ -178,14 +176,15 @@ static void tick(struct app *a, struct service *s, struct ip address, bool is_th
     service_tick(s, &wish, app_monotonic(a));
 }
 
-static void on_tick(uv_timer_t *timer)
+bool app_service_tick(struct app *a)
 {
-    struct app *a = timer->data;
+    bool has_any = false;
 
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
         const struct network *network = network_of(a, i);
         struct service *s = &a->services[i];
 
+        has_any = has_any || address4_of(network).n != 0 || address6_of(network).n != 0;
         tick(
             a,
             s,
@@ -200,6 +199,7 @@ static void on_tick(uv_timer_t *timer)
                 s->address.n != 0 && udp6_is_own(a->udp6, ip_as6(s->address)));
         }
     }
+    return has_any;
 }
 
 void app_service_describe(struct app *a, unsigned link, struct network_status *network)
@@ -297,16 +297,11 @@ int app_service_open(struct app *a)
         begin(a, i);
     }
     remove_left_over(a);
-    a->service_timer.data = a;
-    return uv_timer_init(&a->loop, &a->service_timer) == 0 &&
-                   uv_timer_start(&a->service_timer, on_tick, 0, SERVICE_TICK_MS) == 0
-               ? 0
-               : APP_INTERNAL;
+    return 0;
 }
 
 void app_service_stop(struct app *a)
 {
-    (void)uv_timer_stop(&a->service_timer);
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
         app_service_end(a, i);
     }

@@ -135,8 +135,8 @@ struct app {
     struct turn_clock clock;
     uv_signal_t terminate, interrupt, hangup;
     uint64_t links_follow; /* changes of interfaces and settings handled so far */
-    uv_timer_t tick;
-    uv_timer_t backlog; /* runs while the packet path has a backlog */
+    uint64_t tick_at;      /* uv_now(); when the components' ticks are due */
+    uv_timer_t backlog;    /* runs while the packet path has a backlog */
 
     struct store *store;
     struct udp *udp;
@@ -177,7 +177,6 @@ struct app {
     unsigned next_path;           /* in that round */
     struct service_ops service_ops, service_ops6;
     struct service services[NETWORKS_MAX], services6[NETWORKS_MAX]; /* by link */
-    uv_timer_t service_timer;
 
     struct peer_addresses peer_addresses,
         written_addresses;                           /* of the peers; and the worker's copy */
@@ -376,6 +375,8 @@ void app_routers_announce(const struct app *a, unsigned link, struct ip6 address
 [[nodiscard]] int app_service_open(
     struct app *a); /* 0 or an app_exit; removes leftovers of a killed process */
 void app_service_stop(struct app *a);
+/* Takes or gives up the service addresses. Returns whether a link has one in its settings. */
+bool app_service_tick(struct app *a);
 void app_service_end(struct app *a, unsigned link); /* call before removing the link */
 void app_service_describe(struct app *a, unsigned link, struct network_status *network);
 

@@ -10,13 +10,14 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "replication/peer/host.h"
 #include "replication/peer/rpc_codec.h"
 #include "support/loop_run.h"
 #include "support/port.h"
 #include "support/test.h"
 
 uv_loop_t pair_loop;
-static uv_timer_t stopper;
+static uv_timer_t stopper, ticker;
 struct pair_node pair_nodes[2];
 struct replica_member pair_members[2];
 unsigned pair_ports[2];
@@ -138,6 +139,15 @@ void pair_run(unsigned ms)
     } while (passed < ms);
 }
 
+static void on_tick(uv_timer_t *)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        if (pair_nodes[i].mesh != nullptr) {
+            mesh_tick(pair_nodes[i].mesh);
+        }
+    }
+}
+
 void pair_start(unsigned i, uint64_t boot_id, const struct tls_config *tls)
 {
     struct mesh_config config = {
@@ -170,6 +180,7 @@ void pair_start(unsigned i, uint64_t boot_id, const struct tls_config *tls)
     config.tls = pair_nodes[i].tls;
     require(mesh_new(&pair_nodes[i].mesh, &config, &ops) == 0);
     require(mesh_open(pair_nodes[i].mesh) == 0);
+    require(uv_timer_start(&ticker, on_tick, 0, HOST_TICK_MS) == 0);
 }
 
 void pair_stop(unsigned i)
@@ -198,6 +209,7 @@ void pair_open(void)
     pair_admitted_per_s = UNLIMITED;
     require(uv_loop_init(&pair_loop) == 0);
     require(uv_timer_init(&pair_loop, &stopper) == 0);
+    require(uv_timer_init(&pair_loop, &ticker) == 0);
     for (unsigned i = 0; i < 2; i++) {
         pair_ports[i] = port_find();
         pair_members[i].id = i + 1;
@@ -208,6 +220,7 @@ void pair_open(void)
 int pair_close(void)
 {
     uv_close((uv_handle_t *)&stopper, nullptr);
+    uv_close((uv_handle_t *)&ticker, nullptr);
     (void)uv_run(&pair_loop, UV_RUN_DEFAULT);
     return uv_loop_close(&pair_loop);
 }

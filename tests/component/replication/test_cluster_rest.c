@@ -1,3 +1,4 @@
+#include "replication/replica_state.h"
 #include "storage/state/served.h"
 #include "storage/state/wall.h"
 #include "support/cluster.h"
@@ -134,6 +135,31 @@ TEST(a_single_node_at_rest_writes_one_entry_when_it_stops)
     assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_index_above, &before));
     cluster_run(&cluster, 1500); /* longer than the pause between two such entries */
     assert_int_equal(store_applied_index(store()), before + 1);
+}
+
+/* Returns whether node 0 is at rest, without waiting for the time that must pass first. */
+static bool is_at_rest(struct cluster *c, void *)
+{
+    c->nodes[0].replica->rest.busy_at.ms -= MINUTE_MS;
+    return replica_rest_ms(c->nodes[0].replica) > 0;
+}
+
+TEST(a_proposal_or_an_overdue_status_ends_the_rest)
+{
+    const struct command c = cluster_bind(1);
+    struct proposal p = {};
+
+    cluster_form(&cluster);
+
+    struct replica *r = cluster.nodes[0].replica;
+
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, is_at_rest, nullptr));
+    assert_int_equal(replica_propose(r, &p, &c, PATIENCE_MS), 0);
+    assert_false(is_at_rest(&cluster, nullptr));
+
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, is_at_rest, nullptr));
+    r->status.members[1].received_at.ms -= r->config.election_ms;
+    assert_false(is_at_rest(&cluster, nullptr));
 }
 
 TEST(three_nodes_at_rest_write_one_entry_in_thirty_minutes)

@@ -89,6 +89,66 @@ TEST(one_stall_during_a_burst_makes_no_disk_slow)
     lab_free(lab);
 }
 
+static bool is_near(void *, raft_id id)
+{
+    return id != 3;
+}
+
+static void count_beat(void *n)
+{
+    ++*(unsigned *)n;
+}
+
+/* Returns a cluster at rest. Its leader, node 0, counts node 1 as near, but not node 2. */
+static struct lab *lab_at_rest(unsigned *n_beats)
+{
+    struct lab *lab = lab_new(
+        3, &(struct guard_options){ .data = n_beats, .is_near = is_near, .beats = count_beat });
+
+    lab_start(lab);
+    raft_fixture_elect(&lab->fixture, 0);
+    lab_run(lab, 2 * LAB_ELECTION_MS);
+    return lab;
+}
+
+static unsigned n_appends(struct lab *lab, unsigned i)
+{
+    return raft_fixture_n_recv(&lab->fixture, i, RAFT_IO_APPEND_ENTRIES);
+}
+
+TEST(a_near_follower_that_answers_gets_every_second_heartbeat)
+{
+    unsigned n_beats = 0;
+    struct lab *lab = lab_at_rest(&n_beats);
+    const unsigned near = n_appends(lab, 1), far = n_appends(lab, 2);
+
+    raft_set_election_timeout(lab->nodes[0].raft, 100 * LAB_ELECTION_MS); /* no check of quorum */
+    n_beats = 0;
+    lab_run(lab, 100 * LAB_HEARTBEAT_MS);
+    assert_in_range(n_appends(lab, 1) - near, 49, 51);
+    assert_in_range(n_beats, 49, 51);
+    assert_in_range(n_appends(lab, 2) - far, 99, 101);
+    assert_true(lab_is_leader(lab, 0));
+
+    raft_fixture_saturate(&lab->fixture, 1, 0); /* its results are lost */
+    n_beats = 0;
+    lab_run(lab, 6 * LAB_HEARTBEAT_MS);
+    assert_in_range(n_beats, 5, 7);
+    lab_free(lab);
+}
+
+TEST(each_check_of_the_quorum_begins_with_a_heartbeat)
+{
+    unsigned n_beats = 0;
+    struct lab *lab = lab_at_rest(&n_beats);
+
+    raft_set_election_timeout(lab->nodes[0].raft, 5 * LAB_HEARTBEAT_MS);
+    n_beats = 0;
+    lab_run(lab, 100 * LAB_HEARTBEAT_MS);
+    assert_in_range(n_beats, 59, 61);
+    lab_free(lab);
+}
+
 TEST(every_rule_has_a_scenario)
 {
     for (unsigned rule = 0; rule < GUARD_N_RULES; rule++) {

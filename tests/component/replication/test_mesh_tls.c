@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "proto/peer_codec.h"
 #include "replication/peer/frame.h"
+#include "replication/peer/host.h"
 #include "support/certificates.h"
 #include "support/dir.h"
 #include "support/files.h"
@@ -180,7 +181,7 @@ TEST(a_peer_under_another_ca_is_foreign_only_once_it_has_settings)
 {
     pair_stop(0);
     pair_nodes[1].lacks_settings = true;
-    pair_run(2 * MESH_TICK_MS);
+    pair_run(2 * HOST_TICK_MS);
     start_with(0, 2, other_pki);
     assert_true(pair_run_until(20000, has_met_one_without_settings));
     assert_false(has_found_foreign());

@@ -101,7 +101,7 @@ TEST(another_version_or_type_is_garbage)
 {
     static const uint8_t others[][8] = {
         { 'L', 'H', 2, 1 },
-        { 'L', 'H', 1, 2 },
+        { 'L', 'H', 1, 3 },
         { 'L', 'X', 1, 1 }
     };
 
@@ -113,6 +113,86 @@ TEST(another_version_or_type_is_garbage)
         feed(others[i], 8);
         assert_int_equal(frame_reader_next(&reader, &message), FRAME_GARBAGE);
     }
+}
+
+/* Sends @message as a periodic one, a byte at a time. Returns the length of its frame. */
+static size_t pass(struct patch_bases *sent, const uint8_t *message, size_t n)
+{
+    static uint8_t frame[FRAME_HEADER + 1000];
+    const size_t length = frame_shorten(sent, frame, build(frame, message, n));
+    struct bytes got;
+
+    for (size_t i = 0; i < length; i++) {
+        assert_int_equal(frame_reader_next(&reader, &got), FRAME_MORE);
+        feed(&frame[i], 1);
+    }
+    assert_int_equal(frame_reader_next(&reader, &got), 0);
+    assert_true(bytes_equal(got, bytes_of(message, n)));
+    return length;
+}
+
+TEST(a_repeated_message_takes_little_more_than_its_changed_bytes)
+{
+    const uint8_t heartbeat[20] = { 1 };
+    uint8_t status[400] = { 2 };
+    struct patch_bases sent = {};
+
+    assert_int_equal(pass(&sent, status, sizeof status), FRAME_HEADER + sizeof status);
+    assert_int_equal(pass(&sent, heartbeat, sizeof heartbeat), FRAME_HEADER + sizeof heartbeat);
+    for (size_t i = 1; i < 10; i++) {
+        status[0] = status[1] = status[200] = status[399] = (uint8_t)(10 + i);
+        assert_int_equal(pass(&sent, status, sizeof status), 2 + 4 + 3 + 3);
+        assert_int_equal(pass(&sent, heartbeat, sizeof heartbeat), 2);
+        assert_int_equal(pass(&sent, status, 100 + i), FRAME_HEADER + 100 + i); /* evicts neither */
+    }
+    patch_bases_deinit(&sent);
+}
+
+TEST(every_change_of_a_message_arrives)
+{
+    static const size_t lengths[] = { 1, 2, 255, 256, 511, 1000 };
+    uint8_t message[1000] = {};
+    struct patch_bases sent = {};
+
+    for (size_t i = 0; i < 1000; i++) {
+        const size_t n = lengths[i / 3 % 6], from = i * 37 % n, changed = i % 2 == 0 ? i % 5 : i;
+
+        for (size_t k = from; k < n && k < from + changed; k += 1 + i % 3) {
+            message[k]++;
+        }
+        assert_true(pass(&sent, message, n) <= FRAME_HEADER + n);
+    }
+    patch_bases_deinit(&sent);
+}
+
+/* Returns what a new reader says of @frame, after the base "abc". */
+static int outcome_after_base(size_t message_max, const char *frame, size_t n)
+{
+    struct bytes message;
+
+    frame_reader_deinit(&reader);
+    frame_reader_init(&reader, 1000);
+    feed("LH\1\2\0\0\0\3abc", FRAME_HEADER + 3);
+    assert_int_equal(frame_reader_next(&reader, &message), 0);
+    frame_reader_set_max(&reader, message_max);
+    feed(frame, n);
+    return frame_reader_next(&reader, &message);
+}
+
+TEST(a_patch_that_does_not_fit_is_garbage)
+{
+    assert_int_equal(outcome_after_base(1000, "\x80\3\2\1x", 5), 0);
+    assert_int_equal(outcome_after_base(1000, "\x80\3\3\1x", 5), FRAME_GARBAGE); /* too far */
+    assert_int_equal(outcome_after_base(1000, "\x80\3\0\2x", 5), FRAME_GARBAGE); /* cut short */
+    assert_int_equal(outcome_after_base(1000, "\x81\0", 2), FRAME_GARBAGE);      /* unused base */
+    assert_int_equal(outcome_after_base(1000, "\x84\0", 2), FRAME_GARBAGE);
+    assert_int_equal(outcome_after_base(1000, "LH\1\2\0\0\0\0", 8), FRAME_GARBAGE);
+}
+
+TEST(patches_and_bases_are_garbage_before_the_hello)
+{
+    assert_int_equal(outcome_after_base(FRAME_HANDSHAKE_MAX, "\x80\0", 2), FRAME_GARBAGE);
+    assert_int_equal(outcome_after_base(FRAME_HANDSHAKE_MAX, "LH\1\2", 4), FRAME_GARBAGE);
 }
 
 TEST(a_length_of_two_gigabytes_is_garbage_and_allocates_nothing)
