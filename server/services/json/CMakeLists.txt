@@ -1,7 +1,7 @@
 # The result of a SQL statement as JSON, for the API, the hooks and the command line.
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 
-add_library(json STATIC row_writer.c rows.c)
+add_library(json STATIC row_reader.c row_writer.c rows.c)
 target_include_directories(json PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(json PUBLIC bounded store base PRIVATE flags PkgConfig::JANSSON)
 

@@ -16,7 +16,16 @@
  * and is empty where a comma is too many. */
 [[nodiscard]] bool items_next(struct bytes *items, struct bytes *ret_item);
 
+/* These read a list whose end is not known yet. items_take() returns the unchecked item with which
+ * @text begins. items_skip() returns true if @text begins with @mark, white space aside. Both move
+ * @text behind what they have found. */
+struct bytes items_take(struct bytes *text);
+bool items_skip(struct bytes *text, char mark);
+
 /* Returns true if @text stands for itself between the quotes of a JSON string, and is ASCII. */
 bool items_is_plain(struct bytes text);
+
+/* Returns the length of the longest beginning of @text that is plain. */
+size_t items_plain_length(struct bytes text);
 
 #endif

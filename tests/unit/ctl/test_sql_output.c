@@ -73,3 +73,34 @@ TEST(a_body_that_breaks_off_is_never_whole_and_gives_no_valid_json)
     assert_false(print(bytes_of_text(COLUMNS ROWS ",\"truncated\":true}\n"), TABLE_JSON, 0));
     assert_null(json_loads(printed, 0, nullptr));
 }
+
+#define ONE_ROW(columns, cells) \
+    bytes_of_text("{\"columns\":[" columns "],\"rows\":[[" cells "]],\"truncated\":false}\n")
+
+TEST(cells_are_decoded_and_then_escaped_and_guarded)
+{
+    const struct bytes body = ONE_ROW(
+        "\"a\",\"b\",\"c\",\"d\",\"e\",\"f\"",
+        "\"\\u041F\\u041A\",\"=1,\\\"2\\\"\",-5,\"-5\",\"\\u001B[2J\\n\",1e20");
+
+    assert_true(print(body, TABLE_CSV, 1000));
+    assert_string_equal(
+        printed, "a,b,c,d,e,f\r\nПК,\"'=1,\"\"2\"\"\",-5,'-5,\\x1b[2J\\x0a,1e20\r\n");
+    assert_true(print(body, TABLE_JSON, 1000));
+    assert_string_equal(
+        printed,
+        "[\n{\"a\":\"\\u041F\\u041A\",\"b\":\"=1,\\\"2\\\"\",\"c\":-5,\"d\":\"-5\","
+        "\"e\":\"\\u001B[2J\\n\",\"f\":1e20}\n]\n");
+}
+
+TEST(json_has_the_last_of_the_columns_that_share_a_name)
+{
+    assert_true(print(ONE_ROW("\"a\",\"b\",\"a\"", "1,null,3"), TABLE_JSON, 0));
+    assert_string_equal(printed, "[\n{\"a\":3,\"b\":null}\n]\n");
+}
+
+TEST(a_row_that_lacks_a_cell_is_malformed)
+{
+    assert_false(print(ONE_ROW("\"a\",\"b\"", "1"), TABLE_CSV, 1000));
+    assert_string_equal(printed, "");
+}

@@ -28,7 +28,7 @@ static struct table *two_rows(void)
 }
 
 /* What is printed with @width; 1 as width: CSV. The caller frees it. */
-static char *printed(const struct table *t, unsigned width)
+static char *printed(struct table *t, unsigned width)
 {
     char *text = nullptr;
     size_t n = 0;

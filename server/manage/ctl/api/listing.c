@@ -28,6 +28,13 @@ static bool add_row(void *data, const json_t *row)
     return is_added || ctl_fail(0, "out of memory");
 }
 
+static bool add_cells(void *data, const struct row_reader *row)
+{
+    const struct progress *p = data;
+
+    return p->kind->add(p->table, row) || ctl_fail(0, "out of memory");
+}
+
 int ctl_list(const struct ctl_line *line, const struct listing_kind *kind)
 {
     struct progress p = { .kind = kind };
@@ -36,6 +43,7 @@ int ctl_list(const struct ctl_line *line, const struct listing_kind *kind)
                                  .columns = kind->columns,
                                  .member = kind->member,
                                  .take = add_row,
+                                 .take_cells = kind->add == nullptr ? nullptr : add_cells,
                                  .data = &p };
     enum table_format format;
 

@@ -13,6 +13,8 @@ struct listing_kind {
     unsigned n_columns;
     /* Fills in one cell per heading from @row. The caller releases the cells. */
     void (*cells)(const json_t *row, json_t **ret_cells);
+    /* For a long list, in place of `cells`: adds @row to @t. Returns false when out of memory. */
+    bool (*add)(struct table *t, const struct row_reader *row);
     bool last_yields; /* see table_yield_last() */
 };
 

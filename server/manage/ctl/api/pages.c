@@ -16,27 +16,29 @@ struct reading {
     uint64_t n;           /* rows so far */
     const char *next_key; /* the parameter that asks for the next page; nullptr: there is none */
     char next[NEXT_MAX];
+    struct row_reader row;
 };
 
-/* Returns the text of the member @key among the @members of an object, or nothing. */
-static struct bytes value_of(struct bytes members, const char *key)
+/* Returns the @members of an object from the value of @key on, or nothing. */
+static struct bytes from_value_of(struct bytes members, const char *key)
 {
     char start[32];
     const size_t n = (size_t)snprintf(start, sizeof start, "\"%s\":", key);
-    struct bytes member;
 
-    while (items_next(&members, &member)) {
-        if (bytes_equal(bytes_slice(member, 0, n), bytes_of_text(start))) {
-            return bytes_slice(member, n, SIZE_MAX);
+    do {
+        if (bytes_equal(bytes_slice(members, 0, n), bytes_of_text(start))) {
+            return bytes_slice(members, n, SIZE_MAX);
         }
-    }
+        (void)items_take(&members);
+    } while (items_skip(&members, ','));
     return bytes_of_text("");
 }
 
 /* `next` is an offset, a cursor, or null. */
 static void read_next(struct reading *r, struct bytes text)
 {
-    json_t *next = json_loadb((const char *)text.at, text.n, JSON_DECODE_ANY, nullptr);
+    const struct bytes value = items_take(&text);
+    json_t *next = json_loadb((const char *)value.at, value.n, JSON_DECODE_ANY, nullptr);
 
     r->next_key = json_is_integer(next) ? "offset" : json_is_string(next) ? "after" : nullptr;
     if (json_is_string(next)) {
@@ -47,18 +49,29 @@ static void read_next(struct reading *r, struct bytes text)
     json_decref(next);
 }
 
-static bool take_row(const struct pages *p, struct bytes text)
+static bool refuse_row(void)
 {
+    return ctl_fail(0, "a row of the node's answer cannot be read");
+}
+
+/* Moves @rows behind their first one. */
+static bool take_row(struct reading *r, struct bytes *rows)
+{
+    const struct pages *p = r->pages;
+
+    if (p->take_cells != nullptr) {
+        return row_read(&r->row, rows) ? p->take_cells(p->data, &r->row) : refuse_row();
+    }
+
+    const struct bytes text = items_take(rows);
+
     if (p->take == nullptr) {
         return p->take_text(p->data, text);
     }
 
-    json_t *row = json_loadb((const char *)text.at, text.n, 0, nullptr);
-    const bool is_taken = row == nullptr ? ctl_fail(0, "a row of the node's answer cannot be read")
-                                         : p->take(p->data, row);
+    json_auto_t *row = json_loadb((const char *)text.at, text.n, 0, nullptr);
 
-    json_decref(row);
-    return is_taken;
+    return row != nullptr ? p->take(p->data, row) : refuse_row();
 }
 
 static bool is_at_limit(const struct reading *r)
@@ -66,20 +79,35 @@ static bool is_at_limit(const struct reading *r)
     return r->pages->limit > 0 && r->n >= r->pages->limit;
 }
 
+/* The rows are most of the page, so they are passed only once: `next` is before or behind them. */
 static int take_page(struct reading *r, struct bytes body)
 {
-    struct bytes members, rows, row;
+    struct bytes members = {};
+    struct bytes rest = items_open(body, '{', &members) ? from_value_of(members, r->pages->member)
+                                                        : bytes_of_text("");
+    const struct bytes next = from_value_of(bytes_slice(members, 0, members.n - rest.n), "next");
 
-    if (!items_open(body, '{', &members) ||
-        !items_open(value_of(members, r->pages->member), '[', &rows)) {
+    r->next_key = nullptr;
+    if (!items_skip(&rest, '[')) {
         return ctl_fail(CTL_REFUSED, "the node's answer has no list of %s", r->pages->member);
     }
-    read_next(r, rows.n == 0 ? bytes_of_text("null") : value_of(members, "next"));
-    for (; !is_at_limit(r) && items_next(&rows, &row); r->n++) {
-        if (!take_row(r->pages, row)) {
+    if (items_skip(&rest, ']')) {
+        return CTL_DONE;
+    }
+    do {
+        if (is_at_limit(r)) {
+            return CTL_DONE;
+        }
+        if (!take_row(r, &rest)) {
             return CTL_REFUSED;
         }
+        r->n++;
+    } while (items_skip(&rest, ','));
+    if (!items_skip(&rest, ']')) {
+        (void)refuse_row();
+        return CTL_REFUSED;
     }
+    read_next(r, next.n > 0 ? next : from_value_of(rest, "next"));
     return CTL_DONE;
 }
 
@@ -101,7 +129,8 @@ int pages_read(const struct ctl_line *line, const struct pages *p)
             (r.next_key != nullptr &&
              !url_add_parameter(query, sizeof query, r.next_key, r.next)) ||
             !ctl_add_where(line, query, sizeof query)) {
-            return CTL_USAGE;
+            exit = CTL_USAGE;
+            break;
         }
         exit = node_call(&request, nullptr, &answer);
         if (exit == CTL_DONE) {
@@ -109,6 +138,7 @@ int pages_read(const struct ctl_line *line, const struct pages *p)
             node_response_deinit(&answer);
         }
     } while (exit == CTL_DONE && r.next_key != nullptr && !is_at_limit(&r));
+    row_reader_deinit(&r.row);
     return exit;
 }
 
@@ -132,6 +162,7 @@ int pages_print_json(const struct ctl_line *line, struct pages p, FILE *to)
 
     p.columns = nullptr;
     p.take = nullptr;
+    p.take_cells = nullptr;
     p.take_text = print_row;
     p.data = &printing;
 

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "server/manage/ctl/common/command.h"
+#include "server/services/json/row_reader.h"
 
 /* Fetches a list from the API page by page, selected by the command's --where options. */
 struct pages {
@@ -15,8 +16,9 @@ struct pages {
     const char *member;  /* the array in the response: "reservations" */
     uint64_t limit;      /* of rows; 0: all */
 
-    /* One of these gets each row: parsed, or as its JSON text. It returns false to abort, and
-     * prints its own error. */
+    /* The first of these that is set gets each row: as cells, as a tree, or as its JSON text. It
+     * returns false to abort, and prints its own error. */
+    bool (*take_cells)(void *data, const struct row_reader *row);
     bool (*take)(void *data, const json_t *row);
     bool (*take_text)(void *data, struct bytes row);
     void *data;

@@ -7,21 +7,27 @@
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/api/pages.h"
 #include "server/manage/ctl/output/event_text.h"
-#include "server/services/json/member.h"
 
 /* `leasehold names list` and `names hosts`: the DNS names as a table or as a hosts file. */
 
 static const char *const headings[] = { "NAME", "ADDRESS", "MACHINE", "SINCE", "IN DNS" };
 
-static void cells(const json_t *row, json_t **ret_cells)
+static bool add(struct table *t, const struct row_reader *row)
 {
-    const char *address = member_text(row, "address");
+    const char *address = row_text(row, "address");
+    char name[ROW_NAME_MAX], since[ROW_TIME_MAX];
 
-    ret_cells[0] = json_sprintf("%s.%s", member_text(row, "name"), member_text(row, "zone"));
-    ret_cells[1] = json_string(address[0] != '\0' ? address : member_text(row, "target"));
-    ret_cells[2] = json_string(member_text(row, "machine"));
-    ret_cells[3] = row_time(row, "since");
-    ret_cells[4] = json_string(json_integer_value(json_object_get(row, "in_dns")) ? "yes" : "no");
+    (void)snprintf(name, sizeof name, "%s.%s", row_text(row, "name"), row_text(row, "zone"));
+
+    const struct row_cell cells[ARRAY_LENGTH(headings)] = {
+        { .text = name },
+        { .text = address[0] != '\0' ? address : row_text(row, "target") },
+        { .text = row_text(row, "machine") },
+        { .text = row_time_text(row_text(row, "since"), since) },
+        { .text = strcmp(row_text(row, "in_dns"), "1") == 0 ? "yes" : "no" },
+    };
+
+    return table_add_cells(t, cells);
 }
 
 static const struct listing_kind names = {
@@ -31,7 +37,7 @@ static const struct listing_kind names = {
     .member = "names",
     .headings = headings,
     .n_columns = ARRAY_LENGTH(headings),
-    .cells = cells,
+    .add = add,
 };
 
 int ctl_names_list(const struct ctl_line *line)
@@ -40,13 +46,13 @@ int ctl_names_list(const struct ctl_line *line)
 }
 
 /* Skips aliases (CNAME records): a hosts file can hold only addresses. */
-static bool print_host(void *, const json_t *row)
+static bool print_host(void *, const struct row_reader *row)
 {
-    const char *name = member_text(row, "name");
-    const char *address = member_text(row, "address");
+    const char *name = row_text(row, "name");
+    const char *address = row_text(row, "address");
 
     return address[0] == '\0' ||
-           printf("%s %s.%s %s\n", address, name, member_text(row, "zone"), name) > 0 ||
+           printf("%s %s.%s %s\n", address, name, row_text(row, "zone"), name) > 0 ||
            ctl_fail(0, "standard output cannot be written");
 }
 
@@ -56,7 +62,7 @@ int ctl_names_hosts(const struct ctl_line *line)
                                  .query = names.query,
                                  .columns = "name,zone,address",
                                  .member = names.member,
-                                 .take = print_host };
+                                 .take_cells = print_host };
     int exit = pages_read(line, &pages);
 
     return exit == CTL_DONE && fflush(stdout) != 0

@@ -3,30 +3,37 @@
 #include "base/own.h"
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/output/event_text.h"
-#include "server/services/json/member.h"
 
 /* `leasehold client list`: each client once, as on the dashboard's page Clients. */
 
 static const char *const headings[] = { "CLIENT", "ADDRESS", "NETWORK", "SEEN", "NAME" };
 
-static const char *first_of(const json_t *row, const char *one, const char *two, const char *three)
+static const char *first_of(
+    const struct row_reader *row, const char *one, const char *two, const char *three)
 {
-    return member_text(
-        row,
-        json_object_get(row, one) != nullptr   ? one
-        : json_object_get(row, two) != nullptr ? two
-                                               : three);
+    const char *text = row_find(row, one);
+
+    text = text != nullptr ? text : row_find(row, two);
+    return text != nullptr ? text : row_text(row, three);
 }
 
-static void cells(const json_t *row, json_t **ret_cells)
+static bool add(struct table *t, const struct row_reader *row)
 {
-    const char *address = first_of(row, "leased_address", "address", "addresses6");
+    const char *addresses = first_of(row, "leased_address", "address", "addresses6");
+    char address[PREFIX6_TEXT_MAX] = "", seen[ROW_TIME_MAX];
 
-    ret_cells[0] = json_string(first_of(row, "hw_address", "client_id", "duids"));
-    ret_cells[1] = json_stringn(address, strcspn(address, ","));
-    ret_cells[2] = json_string(member_text(row, "network"));
-    ret_cells[3] = row_time(row, "seen_at");
-    ret_cells[4] = json_string(first_of(row, "title", "name", "hostname"));
+    (void)strncpy(address, addresses, sizeof address - 1);
+    address[strcspn(address, ",")] = '\0';
+
+    const struct row_cell cells[ARRAY_LENGTH(headings)] = {
+        { .text = first_of(row, "hw_address", "client_id", "duids") },
+        { .text = address },
+        { .text = row_text(row, "network") },
+        { .text = row_time_text(row_text(row, "seen_at"), seen) },
+        { .text = first_of(row, "title", "name", "hostname") },
+    };
+
+    return table_add_cells(t, cells);
 }
 
 int ctl_client_list(const struct ctl_line *line)
@@ -38,7 +45,7 @@ int ctl_client_list(const struct ctl_line *line)
         .headings = headings,
         .n_columns = ARRAY_LENGTH(headings),
         .last_yields = true,
-        .cells = cells,
+        .add = add,
     };
 
     return ctl_list(line, &kind);

@@ -1,4 +1,5 @@
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/own.h"
@@ -10,6 +11,7 @@
 #include "server/manage/ctl/output/pools6.h"
 #include "server/manage/ctl/output/prefix_values.h"
 #include "server/manage/ctl/output/table.h"
+#include "server/manage/ctl/output/terminal.h"
 
 /* `leasehold lease list` and `prefix list`: the leases, and the prefixes of prefix delegation. */
 
@@ -26,32 +28,30 @@ struct listing {
     struct table *table;
 };
 
-static const char columns[] = "address,prefix_length,hw_address,duid,client_id,iaid,hostname,"
-                              "client_hostname,state,expires_at,dns_name";
+#define COLUMNS                                                                                    \
+    "address,prefix_length,hw_address,duid,client_id,iaid,hostname,client_hostname,state,expires_" \
+    "at"
 
-static bool add_lease(void *data, const json_t *lease)
+static bool add_lease(void *data, const struct row_reader *lease)
 {
-    struct listing *l = data;
-    json_t *address = row_address(lease);
-    json_t *until = row_time(lease, "expires_at");
-    json_t *name = l->format == TABLE_HUMAN ? row_name(lease)
-                                            : json_incref(json_object_get(lease, "hostname"));
-    json_t *const values[ARRAY_LENGTH(headings6)] = {
-        address,
-        row_client(lease),
-        name,
-        json_object_get(lease, "state"),
-        until,
-        json_object_get(lease, l->is_v6 ? "duid" : "dns_name"),
-        json_object_get(lease, "iaid"),
-        json_object_get(lease, "dns_name"),
+    const struct listing *l = data;
+    const char *given = row_text(lease, "hostname");
+    const char *own = l->format == TABLE_HUMAN ? row_text(lease, "client_hostname") : "";
+    const char *client = row_client_key(row_text(lease, "hw_address"), row_text(lease, "duid"));
+    const long long length = strtoll(row_text(lease, "prefix_length"), nullptr, 10);
+    char address[PREFIX6_TEXT_MAX], name[ROW_NAME_MAX], until[ROW_TIME_MAX];
+    const struct row_cell cells[ARRAY_LENGTH(headings6)] = {
+        { .text = row_address_text(row_text(lease, "address"), length, address) },
+        { .text = row_find(lease, client) },
+        { .text = row_name_text(given, own, name) },
+        { .text = row_find(lease, "state") },
+        { .text = row_time_text(row_text(lease, "expires_at"), until) },
+        { .text = row_find(lease, l->is_v6 ? "duid" : "dns_name") },
+        { .text = row_find(lease, "iaid") },
+        { .text = row_find(lease, "dns_name") },
     };
-    bool is_added = table_add(l->table, values);
 
-    json_decref(address);
-    json_decref(until);
-    json_decref(name);
-    return is_added || ctl_fail(0, "out of memory");
+    return table_add_cells(l->table, cells) || ctl_fail(0, "out of memory");
 }
 
 static int list(const struct ctl_line *line, struct listing l)
@@ -69,8 +69,9 @@ static int list(const struct ctl_line *line, struct listing l)
     if (l.format == TABLE_JSON) {
         return pages_print_json(line, pages, stdout);
     }
-    pages.columns = columns;
-    pages.take = add_lease;
+    /* The names cost the node a third of its time, and only a terminal shows them. */
+    pages.columns = terminal_width(stdout) > 0 ? COLUMNS ",dns_name" : COLUMNS;
+    pages.take_cells = add_lease;
     pages.data = &l;
     l.table = l.is_v6 ? table_new(headings6, ARRAY_LENGTH(headings6))
                       : table_new(headings, ARRAY_LENGTH(headings));

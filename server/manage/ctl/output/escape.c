@@ -28,7 +28,16 @@ static bool is_plain(char c)
     return c >= ' ' && c <= '~' && c != '\\';
 }
 
-/* A long table keeps a million of these texts, so they take no more room than they may need. */
+size_t escape_plain_length(const char *text)
+{
+    size_t n = 0;
+
+    while (is_plain(text[n])) {
+        n++;
+    }
+    return n;
+}
+
 static size_t escaped_size(const char *text)
 {
     size_t size = 1;

@@ -1,24 +1,29 @@
 #include "server/manage/ctl/output/event_text.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/ip6.h"
 #include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/terminal.h"
 #include "server/services/json/member.h"
 
+const char *row_time_text(const char *time, char out[ROW_TIME_MAX])
+{
+    if (strlen(time) < ROW_TIME_MAX) {
+        return time;
+    }
+    memcpy(out, time, ROW_TIME_MAX - 1);
+    out[strlen("YYYY-MM-DD")] = ' ';
+    out[ROW_TIME_MAX - 1] = '\0';
+    return out;
+}
+
 json_t *row_time(const json_t *row, const char *key)
 {
-    const char *text = json_string_value(json_object_get(row, key));
-    char shorter[] = "YYYY-MM-DD HH:MM:SS";
+    char text[ROW_TIME_MAX];
 
-    if (text == nullptr || strlen(text) < sizeof shorter) {
-        return json_string(text == nullptr ? "" : text);
-    }
-    memcpy(shorter, text, sizeof shorter - 1);
-    shorter[10] = ' ';
-    return json_string(shorter);
+    return json_string(row_time_text(member_text(row, key), text));
 }
 
 json_t *event_time(const json_t *row)
@@ -26,31 +31,49 @@ json_t *event_time(const json_t *row)
     return row_time(row, "at");
 }
 
+const char *row_address_text(const char *address, long long length, char out[PREFIX6_TEXT_MAX])
+{
+    if (length == 0 || length == IP6_BITS) {
+        return address;
+    }
+    (void)snprintf(out, PREFIX6_TEXT_MAX, "%s/%lld", address, length);
+    return out;
+}
+
 json_t *row_address(const json_t *row)
 {
-    json_int_t length = json_integer_value(json_object_get(row, "prefix_length"));
+    char text[PREFIX6_TEXT_MAX];
 
-    return length == 0 || length == IP6_BITS
-               ? json_string(member_text(row, "address"))
-               : json_sprintf("%s/%d", member_text(row, "address"), (int)length);
+    return json_string(
+        row_address_text(member_text(row, "address"), member_number(row, "prefix_length"), text));
+}
+
+const char *row_client_key(const char *hw_address, const char *duid)
+{
+    return hw_address[0] != '\0' ? "hw_address" : duid[0] != '\0' ? "duid" : "client_id";
 }
 
 json_t *row_client(const json_t *row)
 {
     return json_object_get(
-        row,
-        member_text(row, "hw_address")[0] != '\0' ? "hw_address"
-        : member_text(row, "duid")[0] != '\0'     ? "duid"
-                                                  : "client_id");
+        row, row_client_key(member_text(row, "hw_address"), member_text(row, "duid")));
+}
+
+const char *row_name_text(const char *given, const char *own, char out[ROW_NAME_MAX])
+{
+    if (given[0] == '\0' || own[0] == '\0') {
+        return given[0] == '\0' ? own : given;
+    }
+    (void)snprintf(out, ROW_NAME_MAX, "%s (%s)", given, own);
+    return out;
 }
 
 json_t *row_name(const json_t *row)
 {
-    const char *given = member_text(row, "hostname");
-    const char *own = member_text(row, "client_hostname");
+    char text[ROW_NAME_MAX];
 
-    return own[0] == '\0' || given[0] == '\0' ? json_sprintf("%s%s", given, own)
-                                              : json_sprintf("%s (%s)", given, own);
+    return json_string(
+        row_name_text(member_text(row, "hostname"), member_text(row, "client_hostname"), text));
 }
 
 static json_t *fields_of(const json_t *row)

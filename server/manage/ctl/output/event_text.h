@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 
+#include "base/ip6.h"
 #include "server/manage/ctl/common/command.h"
 
 /* Formats the API's rows of events, leases and lease history for tables. The caller releases each
@@ -21,6 +22,16 @@ json_t *row_client(const json_t *row);
 /* Returns the host name, followed in parentheses by the one that the client sent if that
  * differs. */
 json_t *row_name(const json_t *row);
+
+constexpr int ROW_TIME_MAX = sizeof "YYYY-MM-DD HH:MM:SS";
+constexpr int ROW_NAME_MAX = 2048; /* two host names, even in hex */
+
+/* The same from the texts of the members. Each returns one of its arguments, or the member's name
+ * for the client. */
+const char *row_time_text(const char *time, char out[ROW_TIME_MAX]);
+const char *row_address_text(const char *address, long long length, char out[PREFIX6_TEXT_MAX]);
+const char *row_client_key(const char *hw_address, const char *duid);
+const char *row_name_text(const char *given, const char *own, char out[ROW_NAME_MAX]);
 
 /* Returns address, client and host name of a lease event, or the fields of any other event. */
 json_t *event_about(const json_t *row);

@@ -6,9 +6,8 @@
 #include "base/array.h"
 #include "server/manage/ctl/output/escape.h"
 #include "server/services/json/member.h"
-#include "server/services/json/real.h"
+#include "server/services/json/row_writer.h"
 
-constexpr int CELLS_MAX = 2000;            /* SQLite's own limit */
 constexpr int ROW_MAX = 256 * 1024 * 1024; /* as JSON */
 
 static const char rows_key[] = ",\"rows\":[";
@@ -29,12 +28,14 @@ static bool make_table(struct sql_rows *s)
 {
     const size_t n = json_array_size(columns_of(s));
 
-    s->names = n == 0 || n > CELLS_MAX ? nullptr : calloc(n + 1, sizeof(char *));
+    s->names = n == 0 || n > ROW_CELLS_MAX ? nullptr : calloc(n + 1, sizeof(char *));
+    s->keys = json_object();
     for (size_t i = 0; s->names != nullptr && i < n; i++) {
         const char *name = json_string_value(json_array_get(columns_of(s), i));
 
         s->names[i] = name == nullptr ? nullptr : escape_text(name);
-        if (s->names[i] == nullptr) {
+        if (s->names[i] == nullptr ||
+            json_object_set_new(s->keys, name, json_integer((json_int_t)i)) != 0) {
             return false;
         }
     }
@@ -61,19 +62,9 @@ static bool read_head(struct sql_rows *s)
     return make_table(s);
 }
 
-static bool add_row(struct sql_rows *s, const json_t *row)
+static bool rehearse_row(struct sql_rows *s)
 {
-    json_t *values[CELLS_MAX];
-
-    for (size_t c = 0; c < json_array_size(columns_of(s)); c++) {
-        values[c] = json_array_get(row, c);
-    }
-    return table_add(s->table, values);
-}
-
-static bool rehearse_row(struct sql_rows *s, const json_t *row)
-{
-    const bool is_added = add_row(s, row);
+    const bool is_added = table_add_cells(s->table, s->row.cells);
 
     if (is_added) {
         table_rehearse(s->table);
@@ -81,20 +72,21 @@ static bool rehearse_row(struct sql_rows *s, const json_t *row)
     return is_added;
 }
 
-static bool print_object(struct sql_rows *s, const json_t *row)
+static bool print_object(struct sql_rows *s)
 {
-    json_t *object = json_object();
-    bool is_made = object != nullptr;
+    const char *name = nullptr;
+    const json_t *column = nullptr;
 
-    for (size_t c = 0; is_made && c < json_array_size(row); c++) {
-        const char *name = json_string_value(json_array_get(columns_of(s), c));
+    (void)fputs(s->n_rows == 0 ? "[\n" : ",\n", s->to);
 
-        is_made = json_object_set(object, name, json_array_get(row, c)) == 0;
+    struct row_writer w = row_begin(s->to);
+
+    json_object_foreach(s->keys, name, column) {
+        const struct row_cell *cell = &s->row.cells[json_integer_value(column)];
+
+        (cell->is_literal ? row_put_literal : row_put_text)(&w, name, cell->text);
     }
-    is_made = is_made && fputs(s->n_rows == 0 ? "[\n" : ",\n", s->to) >= 0 &&
-              json_dumpf(object, s->to, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SHORT_REALS) == 0;
-    json_decref(object);
-    return is_made;
+    return row_end(&w);
 }
 
 /* A terminal's table needs all rows, of which there are few, to fit its columns. */
@@ -103,9 +95,9 @@ static bool is_fitted(const struct sql_rows *s)
     return s->format == TABLE_HUMAN && s->width > 0;
 }
 
-static bool print_row(struct sql_rows *s, const json_t *row)
+static bool print_row(struct sql_rows *s)
 {
-    if (!(s->format == TABLE_JSON ? print_object(s, row) : add_row(s, row))) {
+    if (!(s->format == TABLE_JSON ? print_object(s) : table_add_cells(s->table, s->row.cells))) {
         return false;
     }
     if (s->format != TABLE_JSON && !is_fitted(s)) {
@@ -116,24 +108,23 @@ static bool print_row(struct sql_rows *s, const json_t *row)
 }
 
 /* Calls @take for each row whose line is complete. Returns the length of their text. */
-static size_t each_row(struct sql_rows *s, bool (*take)(struct sql_rows *s, const json_t *row))
+static size_t each_row(struct sql_rows *s, bool (*take)(struct sql_rows *s))
 {
     size_t at = 0;
 
     while (!s->has_failed && at < s->n && s->text[at] == '[') {
         const char *end = memchr(s->text + at, '\n', s->n - at);
-        json_error_t error;
 
         if (end == nullptr) {
             break;
         }
 
         const size_t n = (size_t)(end - s->text) - at;
-        json_t *row = json_loadb(s->text + at, n, JSON_DISABLE_EOF_CHECK, &error);
+        struct bytes line = bytes_of(s->text + at, n);
 
-        s->has_failed = row == nullptr || !take(s, row);
-        at += end[-1] == ',' ? n + 1 : (size_t)error.position;
-        json_decref(row);
+        s->has_failed =
+            !row_read(&s->row, &line) || s->row.n != json_array_size(columns_of(s)) || !take(s);
+        at += end[-1] == ',' ? n + 1 : n - line.n;
     }
     return s->has_failed ? 0 : at;
 }
@@ -214,6 +205,8 @@ void sql_rows_deinit(struct sql_rows *s)
         free(s->names[i]);
     }
     free(s->names);
+    json_decref(s->keys);
     json_decref(s->head);
+    row_reader_deinit(&s->row);
     free(s->text);
 }

@@ -24,6 +24,8 @@ struct sql_rows {
     size_t n, capacity;
     json_t *head; /* the members before `rows`; NULL until printing begins */
     char **names;
+    json_t *keys; /* for JSON: the number of the last column of each name */
+    struct row_reader row;
     struct table *table;
     bool has_failed;
 };

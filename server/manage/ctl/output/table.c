@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/own.h"
 #include "server/manage/ctl/common/command.h"
 #include "server/manage/ctl/output/escape.h"
 #include "server/manage/ctl/output/table_private.h"
@@ -25,16 +26,14 @@ struct table *table_new(const char *const *names, unsigned n_columns)
 
 static void drop_rows(struct table *t)
 {
-    for (size_t i = 0; i < t->n_rows * t->n_columns; i++) {
-        free(t->cells[i].text);
-    }
+    arena_reset(&t->texts);
     t->n_rows = 0;
 }
 
 struct table *table_free(struct table *t)
 {
     if (t != nullptr) {
-        drop_rows(t);
+        arena_deinit(&t->texts);
         free(t->columns);
         free(t->cells);
         free(t);
@@ -42,35 +41,82 @@ struct table *table_free(struct table *t)
     return nullptr;
 }
 
-static char *cell_text(const json_t *value)
+static bool keep(struct table *t, struct cell *cell, struct bytes text, unsigned width)
 {
-    char *dumped = nullptr;
+    char *copy = arena_alloc(&t->texts, text.n + 1);
 
-    if (value == nullptr || json_is_null(value)) {
-        return strdup("");
+    if (copy == nullptr) {
+        return false;
     }
-    if (json_is_string(value)) {
-        return escape_text(json_string_value(value));
-    }
-    dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SHORT_REALS);
+    cell->text = memcpy(copy, text.at, text.n + 1);
+    cell->width = width;
+    return true;
+}
 
-    return dumped;
+bool table_set_text(struct table *t, struct cell *cell, const char *text)
+{
+    return keep(t, cell, bytes_of_text(text), terminal_width_of(text));
+}
+
+static bool fill(struct table *t, struct cell *cell, struct row_cell value)
+{
+    *cell = (struct cell){ .text = "", .is_text = value.text != nullptr && !value.is_literal };
+    if (value.text == nullptr) {
+        return true;
+    }
+
+    const size_t n = escape_plain_length(value.text);
+
+    if (value.text[n] == '\0') {
+        return keep(t, cell, bytes_of(value.text, n), (unsigned)n);
+    }
+    if (value.is_literal) {
+        return table_set_text(t, cell, value.text);
+    }
+
+    AUTO_FREE char *escaped = escape_text(value.text);
+
+    return escaped != nullptr && table_set_text(t, cell, escaped);
+}
+
+static bool fill_with_json(struct table *t, struct cell *cell, const json_t *value)
+{
+    if (value == nullptr || json_is_null(value) || json_is_string(value)) {
+        return fill(t, cell, (struct row_cell){ .text = json_string_value(value) });
+    }
+
+    AUTO_FREE char *dumped = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SHORT_REALS);
+
+    return fill(t, cell, (struct row_cell){ dumped, true }) && dumped != nullptr;
+}
+
+/* Returns the cells of a new row, which are yet to be filled; nullptr when out of memory. */
+static struct cell *add_row(struct table *t)
+{
+    if (!ARRAY_RESERVE(t->cells, t->capacity, (t->n_rows + 1) * t->n_columns)) {
+        return nullptr;
+    }
+    return t->cells + t->n_rows++ * t->n_columns;
 }
 
 bool table_add(struct table *t, json_t *const *values)
 {
-    bool is_complete = true;
+    struct cell *row = add_row(t);
+    bool is_complete = row != nullptr;
 
-    if (!ARRAY_RESERVE(t->cells, t->capacity, (t->n_rows + 1) * t->n_columns)) {
-        return false;
+    for (unsigned i = 0; row != nullptr && i < t->n_columns; i++) {
+        is_complete = fill_with_json(t, &row[i], values[i]) && is_complete;
     }
+    return is_complete;
+}
 
-    struct cell *row = t->cells + t->n_rows * t->n_columns;
+bool table_add_cells(struct table *t, const struct row_cell *cells)
+{
+    struct cell *row = add_row(t);
+    bool is_complete = row != nullptr;
 
-    t->n_rows++;
-    for (unsigned i = 0; i < t->n_columns; i++) {
-        row[i] = (struct cell){ cell_text(values[i]), json_is_string(values[i]) };
-        is_complete = is_complete && row[i].text != nullptr;
+    for (unsigned i = 0; row != nullptr && i < t->n_columns; i++) {
+        is_complete = fill(t, &row[i], cells[i]) && is_complete;
     }
     return is_complete;
 }
@@ -112,7 +158,7 @@ bool table_format_of(const struct ctl_line *line, enum table_format *ret_format)
     return true;
 }
 
-void table_show(const struct table *t, enum table_format format)
+void table_show(struct table *t, enum table_format format)
 {
     if (format == TABLE_CSV) {
         table_print_csv(t, stdout);

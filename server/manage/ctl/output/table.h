@@ -4,6 +4,8 @@
 #include <jansson.h>
 #include <stdio.h>
 
+#include "server/services/json/row_reader.h"
+
 /*
  * Prints rows as an aligned table or as CSV.
  *
@@ -28,6 +30,9 @@ struct table *table_free(struct table *t);
 /* Adds a row of JSON values (string, number, boolean, null). Returns false when out of memory. */
 bool table_add(struct table *t, json_t *const *values);
 
+/* The same for the cells of a long list. */
+bool table_add_cells(struct table *t, const struct row_cell *cells);
+
 /* Makes the last column optional: removes it unless the table goes to a terminal and some row has
  * text there. So the columns that scripts parse do not change. It is also removed if only then
  * the table fits. */
@@ -37,7 +42,7 @@ void table_offer_last(struct table *t, enum table_format format);
 void table_yield_last(struct table *t, unsigned width);
 
 /* Prints the table in at most @width columns; 0 means a pipe, without a limit. */
-void table_print(const struct table *t, FILE *to, unsigned width);
+void table_print(struct table *t, FILE *to, unsigned width);
 void table_print_csv(const struct table *t, FILE *to);
 
 /* For a pipe that gets more rows than fit into memory. table_flush() prints the rows so far, with
@@ -47,7 +52,7 @@ void table_flush(struct table *t, FILE *to, enum table_format format);
 void table_rehearse(struct table *t);
 
 /* Prints to standard output: as CSV for TABLE_CSV, else as a table that fits the terminal. */
-void table_show(const struct table *t, enum table_format format);
+void table_show(struct table *t, enum table_format format);
 
 /* Reads --format and --json. Returns false after printing an error. */
 struct ctl_line;

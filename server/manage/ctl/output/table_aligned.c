@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -31,22 +30,18 @@ static bool is_of_times(const char *name)
 }
 
 /* Converts the columns with times to local time. */
-static void localise(const struct table *t)
+static void localise(struct table *t)
 {
     char local[TERMINAL_TIME_MAX];
 
-    for (unsigned c = 0; c < t->n_columns; c++) {
+    for (unsigned c = 0; c < t->n_columns && !t->is_local; c++) {
         for (size_t r = 0; r < t->n_rows && is_of_times(t->names[c]); r++) {
             struct cell *cell = &t->cells[r * t->n_columns + c];
-            char *text =
-                cell->text == nullptr ? nullptr : strdup(terminal_time(cell->text, true, local));
 
-            if (text != nullptr) {
-                free(cell->text);
-                cell->text = text;
-            }
+            (void)table_set_text(t, cell, terminal_time(cell->text, true, local));
         }
     }
+    t->is_local = true;
 }
 
 /* --- widths --- */
@@ -63,7 +58,7 @@ void table_measure(const struct table *t)
 
         column->width = column->width == 0 ? terminal_width_of(t->names[c]) : column->width;
         for (size_t r = 0; r < t->n_rows; r++) {
-            unsigned n = terminal_width_of(table_cell(t, r, c)->text);
+            const unsigned n = table_cell(t, r, c)->width;
 
             column->width = n > column->width ? n : column->width;
         }
@@ -101,10 +96,10 @@ static unsigned narrowest(const struct table *t, unsigned column, unsigned width
     unsigned least = is_of_times(t->names[column]) || width < NARROWEST ? width : NARROWEST;
 
     for (size_t r = 0; r < t->n_rows && least < width; r++) {
-        const char *text = table_cell(t, r, column)->text;
+        const struct cell *cell = table_cell(t, r, column);
 
-        if (terminal_width_of(text) > least && (is_address(text) || is_time(text))) {
-            least = terminal_width_of(text);
+        if (cell->width > least && (is_address(cell->text) || is_time(cell->text))) {
+            least = cell->width;
         }
     }
     return least;
@@ -112,7 +107,7 @@ static unsigned narrowest(const struct table *t, unsigned column, unsigned width
 
 /* Narrows the widest of the first @n columns until they fit into @width. Returns false if they
  * cannot. */
-static bool fit(const struct table *t, unsigned n, unsigned width)
+static bool fit(struct table *t, unsigned n, unsigned width)
 {
     struct column *columns = t->columns;
     unsigned sum = n == 0 ? 0 : (n - 1) * GAP;
@@ -121,8 +116,10 @@ static bool fit(const struct table *t, unsigned n, unsigned width)
     memset(columns, 0, t->n_columns * sizeof *columns);
     table_measure(t);
     for (unsigned c = 0; c < n; c++) {
-        columns[c].least = narrowest(t, c, columns[c].width);
         sum += columns[c].width;
+    }
+    for (unsigned c = 0; c < n && sum > width; c++) {
+        columns[c].least = narrowest(t, c, columns[c].width);
     }
     for (; sum > width; sum--) {
         struct column *widest = nullptr;
@@ -145,7 +142,6 @@ static void remove_last(struct table *t)
     const unsigned n = t->n_columns - 1;
 
     for (size_t row = 0; row < t->n_rows; row++) {
-        free(t->cells[row * t->n_columns + n].text);
         memmove(&t->cells[row * n], &t->cells[row * t->n_columns], n * sizeof *t->cells);
     }
     t->n_columns = n;
@@ -198,22 +194,28 @@ static size_t before_address(const char *text, size_t n)
     return start + length > n && is_address(word) ? start : n;
 }
 
-static void print_cell(FILE *to, const char *text, unsigned width, bool is_last)
+static void print_cell(FILE *to, const struct cell *cell, unsigned width, bool is_last)
 {
-    unsigned n = 0;
+    unsigned n = cell->width;
 
-    if (text[terminal_fitting(text, width, &n)] == '\0') {
-        (void)fputs(text, to);
+    if (n <= width) {
+        (void)fputs_unlocked(cell->text, to);
     } else {
-        const size_t n_fitting = terminal_fitting(text, width - 3, &n);
-        const size_t n_bytes = before_address(text, n_fitting);
+        const size_t n_fitting = terminal_fitting(cell->text, width - 3, &n);
+        const size_t n_bytes = before_address(cell->text, n_fitting);
 
-        (void)fprintf(to, "%.*s...", (int)n_bytes, text);
+        (void)fprintf(to, "%.*s...", (int)n_bytes, cell->text);
         n = n + 3 - (unsigned)(n_fitting - n_bytes); /* an address is ASCII */
     }
-    if (!is_last) {
-        (void)fprintf(to, "%*s", (int)(width - n + GAP), "");
+    for (; !is_last && n < width + GAP; n++) {
+        (void)putc_unlocked(' ', to);
     }
+}
+
+static void print_name(FILE *to, const char *name, unsigned width, bool is_last)
+{
+    print_cell(
+        to, &(struct cell){ .text = name, .width = terminal_width_of(name) }, width, is_last);
 }
 
 /* Prints the last cell of a row, which begins at @column. A word is never cut. */
@@ -240,7 +242,7 @@ static void print_heading(const struct table *t, FILE *to)
 
     (void)fputs(has_colour ? "\033[1m" : "", to);
     for (unsigned c = 0; c < t->n_columns; c++) {
-        print_cell(to, t->names[c], t->columns[c].width, c + 1 == t->n_columns);
+        print_name(to, t->names[c], t->columns[c].width, c + 1 == t->n_columns);
     }
     (void)fputs(has_colour ? "\033[0m\n" : "\n", to);
 }
@@ -252,8 +254,7 @@ static void print_rows(const struct table *t, FILE *to)
             if (t->wraps_last && c + 1 == t->n_columns) {
                 print_wrapped(to, table_cell(t, r, c)->text, at, t->columns[c].width);
             } else {
-                print_cell(
-                    to, table_cell(t, r, c)->text, t->columns[c].width, c + 1 == t->n_columns);
+                print_cell(to, table_cell(t, r, c), t->columns[c].width, c + 1 == t->n_columns);
             }
         }
         (void)fputc('\n', to);
@@ -275,7 +276,7 @@ static void print_records(const struct table *t, FILE *to, unsigned width)
         (void)fputs(r == 0 ? "" : "\n", to);
         for (unsigned c = 0; c < t->n_columns; c++) {
             if (table_cell(t, r, c)->text[0] != '\0') {
-                print_cell(to, t->names[c], indent, false);
+                print_name(to, t->names[c], indent, false);
                 print_wrapped(to, table_cell(t, r, c)->text, indent + GAP, rest);
                 (void)fputc('\n', to);
             }
@@ -292,7 +293,7 @@ void table_print_part(const struct table *t, FILE *to)
     print_rows(t, to);
 }
 
-void table_print(const struct table *t, FILE *to, unsigned width)
+void table_print(struct table *t, FILE *to, unsigned width)
 {
     table_measure(t);
     if (width > 0 && !fit(t, t->n_columns, width) && t->n_rows > 0) {

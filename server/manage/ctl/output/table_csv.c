@@ -16,12 +16,14 @@ static void print_rows(const struct table *t, FILE *to)
 {
     for (size_t r = 0; r < t->n_rows; r++) {
         for (unsigned c = 0; c < t->n_columns; c++) {
-            (void)fputs(c == 0 ? "" : ",", to);
             const struct cell *at = table_cell(t, r, c);
 
+            if (c > 0) {
+                (void)putc_unlocked(',', to);
+            }
             (at->is_text ? csv_put_text : csv_put)(to, at->text, false);
         }
-        (void)fputs("\r\n", to);
+        (void)fputs_unlocked("\r\n", to);
     }
 }
 

@@ -13,15 +13,19 @@ struct table {
     size_t capacity; /* of `cells` */
 
     struct cell {
-        char *text;
-        bool is_text; /* a string, which may be untrusted; not a number */
-    } *cells;         /* in row-major order */
+        const char *text;
+        unsigned width; /* on a terminal */
+        bool is_text;   /* a string, which may be untrusted; not a number */
+    } *cells;           /* in row-major order */
+
+    struct arena texts; /* of the cells */
 
     struct column {
         unsigned width;
         unsigned least; /* to which a terminal may narrow it */
     } *columns;
 
+    bool is_local;    /* its times have been converted */
     bool has_heading; /* table_flush() has printed it */
 };
 
@@ -29,6 +33,10 @@ static inline const struct cell *table_cell(const struct table *t, size_t row, u
 {
     return &t->cells[row * t->n_columns + column];
 }
+
+/* Gives @cell a copy of @text, which is escaped. Out of memory: returns false, and leaves @cell as
+ * it is. */
+bool table_set_text(struct table *t, struct cell *cell, const char *text);
 
 /* Widens the columns for the headings and for the present rows. */
 void table_measure(const struct table *t);
