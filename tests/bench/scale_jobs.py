@@ -158,7 +158,7 @@ RENAME = command_job("reservation import edited.csv --update", rename_hosts)
 # By the name of a job, the least that its work can cost.
 FLOORS = {
     "sql select * from history --format csv": shell_job("select * from history"),
-    "lease list": shell_job(of_both_families("address, hw_address, hostname, state, expires_at, dns_name")),
+    "lease list": shell_job(of_both_families("address, hw_address, hostname, state, expires_at")),
     "client list": shell_job(of_both_families("hw_address, address, network, renewed_at, hostname") +
                              " union all select hw_address, address, network, null, hostname from reservations"),
     "names list": shell_job("select name, zone, address, target, machine, since, in_dns from names order by zone, name"),
