@@ -193,7 +193,7 @@ bool scan_write_briefs(struct scan *s, const uint32_t *groups, size_t n)
             *first = slot;
         }
     }
-    for (size_t i = 0; is_whole && i < n && ftello(s->query->briefs) < s->query->briefs_max; i++) {
+    for (size_t i = 0; is_whole && i < n; i++) {
         is_whole = fputs(i == 0 ? "" : ",", s->query->briefs) >= 0 && put_machine(&b, groups[i]);
     }
     return is_whole;

@@ -65,7 +65,6 @@ struct machine_query {
     const struct machine_visitor *visitor; /* for the results on all pages; may be nullptr */
     /* receives the results as flat rows, in place of `machines`; may be nullptr */
     FILE *briefs;
-    off_t briefs_max; /* no further row is written once it has so many bytes */
     json_t *past;     /* receives the IDs of the results' latest history rows; may be nullptr */
     json_t *networks; /* receives the first subnets that match the search; may be nullptr */
 };

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/memory.h"
 #include "base/own.h"
 #include "base/pasted.h"
@@ -186,19 +187,42 @@ bool machines_visit(
     return is_found;
 }
 
+struct export_text {
+    char *at;
+    size_t n, capacity, max;
+    bool is_too_long;
+};
+
+/* A stream of open_memstream() grows by copying into zeroed memory, and so takes up to three times
+ * the size of its text. */
+static ssize_t append(void *data, const char *piece, size_t n)
+{
+    struct export_text *text = data;
+
+    text->is_too_long = text->is_too_long || n >= text->max - text->n;
+    if (text->is_too_long) {
+        return (ssize_t)n;
+    }
+    if (!ARRAY_RESERVE(text->at, text->capacity, text->n + n + 1)) {
+        return 0;
+    }
+    memcpy(text->at + text->n, piece, n);
+    text->n += n;
+    text->at[text->n] = '\0';
+    return (ssize_t)n;
+}
+
 void api_export_machines(const struct http_request *request, struct http_answer *answer)
 {
-    struct machine_query q = { .limit = UINT32_MAX,
-                               .briefs_max =
-                                   memory_limit(EXPORT_BYTES_MAX, MEMORY_FOR_UNSENT_RESPONSES) };
-    char *text = nullptr;
-    size_t size = 0;
+    struct machine_query q = { .limit = UINT32_MAX };
+    struct export_text text = { .max =
+                                    memory_limit(EXPORT_BYTES_MAX, MEMORY_FOR_UNSENT_RESPONSES) };
 
     if (!read_page(request, answer, &q) || !read_flags(request, answer, &q) ||
         !read_families(request, answer, &q) || !read_order(request, answer, &q)) {
         return;
     }
-    q.briefs = open_memstream(&text, &size);
+    q.briefs = fopencookie(&text, "w", (cookie_io_functions_t){ .write = append });
     if (q.briefs == nullptr) {
         return;
     }
@@ -209,16 +233,16 @@ void api_export_machines(const struct http_request *request, struct http_answer 
 
     json_decref(found);
     if (fclose(q.briefs) != 0 || !is_whole) {
-        free(text);
-    } else if ((off_t)size >= q.briefs_max) {
-        free(text);
+        free(text.at);
+    } else if (text.is_too_long) {
+        free(text.at);
         http_problem(
             answer,
             MHD_HTTP_CONTENT_TOO_LARGE,
             "these are too many clients for one answer; select fewer, such as one network",
             nullptr);
     } else {
-        http_answer_text(answer, text);
+        http_answer_text(answer, text.at);
     }
 }
 
