@@ -79,6 +79,39 @@ def test_a_lease_export_says_what_it_could_not_read(node, tmp_path):
     assert whole.returncode == 0 and "warning" not in whole.stderr
 
 
+class TwoPages(http.server.BaseHTTPRequestHandler):
+    """A node whose pages take many reads. `next` is before the rows on the first, and behind them on the second, after which
+    comes an empty one. The server's `lost` is the end of the second page that is never sent."""
+    ROWS = 2000
+
+    def do_GET(self):
+        rows = [{"address": f"10.0.{n // 256}.{n % 256}", "hostname": 'ПК "1"],', "state": "bound"} for n in range(self.ROWS)]
+        is_second = "after=second" in self.path
+        page = {"leases": [], "next": 1} if "offset=7" in self.path else \
+            {"leases": rows, "next": 7} if is_second else {"next": "second", "leases": rows}
+        body = json.dumps(page).encode()
+        self.send_response_only(200)
+        self.end_headers()
+        self.server.n_asked += 1
+        self.wfile.write(body[:len(body) - self.server.lost * is_second])
+
+
+@pytest.mark.parametrize("lost", [0, 1, len(', "next": 7}'), 5000])
+def test_a_list_follows_its_pages_and_fails_if_one_breaks_off(tmp_path, lost):
+    path = str(tmp_path / "socket")
+    with socketserver.UnixStreamServer(path, TwoPages) as server:
+        server.lost, server.n_asked = lost, 0
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        done = leasehold("lease", "list", "--format", "csv", socket_path=path)
+        server.shutdown()
+    if lost:
+        assert done.returncode == 3 and "broken off" in done.stderr and not done.stdout
+    else:
+        assert done.returncode == 0 and server.n_asked == 3
+        assert done.stdout.splitlines()[1:] == 2 * [f'10.0.{n // 256}.{n % 256},,"ПК ""1""],",bound,'
+                                                    for n in range(TwoPages.ROWS)]
+
+
 def test_a_history_says_that_it_is_cut(node):
     leases = [{"address": f"192.168.77.{150 + n}", "hw_address": f"02:00:00:00:01:0{n}", "hostname": "twin",
                "expires_at_ms": None}

@@ -17,7 +17,8 @@ struct pages {
     uint64_t limit;      /* of rows; 0: all */
 
     /* The first of these that is set gets each row: as cells, as a tree, or as its JSON text. It
-     * returns false to abort, and prints its own error. */
+     * returns false to abort, and prints its own error. take_cells() is called while the page
+     * arrives, so it must not wait for a reader of the output. */
     bool (*take_cells)(void *data, const struct row_reader *row);
     bool (*take)(void *data, const json_t *row);
     bool (*take_text)(void *data, struct bytes row);

@@ -7,6 +7,7 @@
 #include "server/manage/ctl/api/listing.h"
 #include "server/manage/ctl/api/pages.h"
 #include "server/manage/ctl/output/event_text.h"
+#include "server/services/json/member.h"
 
 /* `leasehold names list` and `names hosts`: the DNS names as a table or as a hosts file. */
 
@@ -46,13 +47,13 @@ int ctl_names_list(const struct ctl_line *line)
 }
 
 /* Skips aliases (CNAME records): a hosts file can hold only addresses. */
-static bool print_host(void *, const struct row_reader *row)
+static bool print_host(void *, const json_t *row)
 {
-    const char *name = row_text(row, "name");
-    const char *address = row_text(row, "address");
+    const char *name = member_text(row, "name");
+    const char *address = member_text(row, "address");
 
     return address[0] == '\0' ||
-           printf("%s %s.%s %s\n", address, name, row_text(row, "zone"), name) > 0 ||
+           printf("%s %s.%s %s\n", address, name, member_text(row, "zone"), name) > 0 ||
            ctl_fail(0, "standard output cannot be written");
 }
 
@@ -62,7 +63,7 @@ int ctl_names_hosts(const struct ctl_line *line)
                                  .query = names.query,
                                  .columns = "name,zone,address",
                                  .member = names.member,
-                                 .take_cells = print_host };
+                                 .take = print_host };
     int exit = pages_read(line, &pages);
 
     return exit == CTL_DONE && fflush(stdout) != 0
