@@ -110,8 +110,7 @@ class Visitor:
                 connection.connect()
             self.certificates.add(connection.sock.getpeercert(True))
             connection.request(method, path, None if body is None else json.dumps(body),
-                               {"Content-Type": "application/json", "Cookie": self.cookie or "a=b", "Leasehold-Key": "k",
-                                **headers})
+                               {"Content-Type": "application/json", "Cookie": self.cookie or "a=b", **headers})
             answer = connection.getresponse()
             content = answer.read()
         except (OSError, http.client.HTTPException):

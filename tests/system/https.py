@@ -9,7 +9,7 @@ from lab import PATIENCE_S, Inside
 
 ROLES = ("read", "operate", "admin")
 PORT = 8443
-JSON = {"Content-Type": "application/json", "Leasehold-Key": "k"}  # as a browser sends them
+JSON = {"Content-Type": "application/json"}
 
 
 def make_certificate(address, pem, key):

@@ -33,7 +33,7 @@ def call(machine, number, method, path, token=None, body=None):
     header = f"-H 'Authorization: Bearer {token}'" if token else ""
     data = f"-d '{json.dumps(body)}'" if body else ""
     text = machine.sh(f"curl -sk --noproxy '*' -w '%{{http_code}}' -X {method} -H 'Content-Type: application/json' "
-                      f"-H 'Leasehold-Key: k' {header} {data} https://192.168.1.{number + 1}:8443{path}")
+                      f"{header} {data} https://192.168.1.{number + 1}:8443{path}")
     return int(text[-3:]), json.loads(text[:-3])
 
 
@@ -176,7 +176,7 @@ def test_a_container_can_be_stopped_while_it_joins_and_tries_until_the_cluster_a
 
 def test_only_an_admin_handles_tokens(office):
     first = found(office)
-    tokens = {role: first.sh(f"leasehold token add {role} --role {role}").strip()
+    tokens = {role: first.sh(f"leasehold token add {role} --role {role} --cluster").strip()
               for role in ("read", "operate", "admin")}
 
     def ask(role, method, name="", body=None):

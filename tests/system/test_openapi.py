@@ -434,7 +434,7 @@ def seen(node):
         found.add(check(method, path, got, given, text))
     found |= seen_of_the_address_key(node)
     found.add(check("GET", "/v1/networks/lan/map6", *ask_for_text(node, "GET", "/v1/networks/lan/map6")))  # it has IPv6 now
-    typed = {"Content-Type": "application/json", "Leasehold-Key": "k"}
+    typed = {"Content-Type": "application/json"}
     for method, token, headers, status in (("POST", node.tokens["read"], typed, 200), ("POST", "lht_wrong", typed, 401),
                                            ("POST", node.tokens["read"], {}, 403),
                                            ("DELETE", None, {"Cookie": "__Host-leasehold-1=A"}, 403)):

@@ -68,15 +68,6 @@ def test_another_site_can_use_neither_a_session_nor_a_link(node):
     assert status_of(node, mine, "PUT", path) == 200 and session(node, code=code)
 
 
-def test_no_session_begins_or_works_without_the_key_of_its_browser(node):
-    code, keyless = code_of(node), {"Content-Type": "application/json"}
-    for headers in keyless, {**keyless, "Leasehold-Key": ""}:
-        status, given, text = offer_of(node, headers=headers, code=code)
-        assert (status, given["Set-Cookie"]) == (403, None) and "Leasehold-Key" in text
-    mine = session(node, code=code)  # the refusal has not spent the link
-    assert (status_of(node, mine), status_of(node, {"Cookie": mine["Cookie"]})) == (200, 401)
-
-
 def test_wrong_codes_lock_their_address_out_and_old_cookies_do_not(node):
     code = code_of(node)
     for wrong in ("", code[:-1], code + "0", "A" * 4000, "ä", *"12345"):

@@ -50,8 +50,8 @@ static struct credentials begin(struct grant grant)
     char secret[TOKEN_CODE_MAX];
 
     assert_true(
-        sessions_begin(sessions, &grant, (struct session_ties){ .key = "k" }, start, secret));
-    return sessions_credentials(sessions, secret, "k");
+        sessions_begin(sessions, &grant, (struct session_ties){ nullptr, nullptr }, start, secret));
+    return sessions_credentials(sessions, secret, nullptr);
 }
 
 static bool is_open(struct credentials credentials, struct moment now)
@@ -68,7 +68,7 @@ TEST(a_link_works_once_and_tells_who_came)
     assert_false(redeem("", start));
     assert_false(redeem(code + 1, start));
     assert_false(
-        is_open(sessions_credentials(sessions, code, "k"), start)); /* a code is no cookie */
+        is_open(sessions_credentials(sessions, code, nullptr), start)); /* a code is no cookie */
     assert_int_equal(state_of(number, start), SESSION_LINK_WAITING);
     assert_true(redeem(code, after(SESSION_LINK_MS - 1, SESSION_LINK_MS - 1)));
     assert_int_equal(found.role, ROLE_READ);
@@ -212,9 +212,10 @@ TEST(a_session_from_the_provider_counts_only_while_it_is_confirmed)
     char secret[TOKEN_CODE_MAX];
     const struct credentials brief = begin(grant);
 
-    assert_true(sessions_begin(sessions, &grant, (struct session_ties){ "k", "0" }, start, secret));
+    assert_true(sessions_begin(
+        sessions, &grant, (struct session_ties){ .refresh_token = "0" }, start, secret));
 
-    const struct credentials mine = sessions_credentials(sessions, secret, "k");
+    const struct credentials mine = sessions_credentials(sessions, secret, nullptr);
 
     sessions_confirm(&mine, after(SESSION_CONFIRM_AFTER_MS - 1, 0), confirm, &p);
     sessions_confirm(&brief, after(limit - 1, 0), confirm, &p);
@@ -240,9 +241,10 @@ TEST(a_provider_that_gives_no_answer_neither_ends_a_session_nor_extends_it)
     struct provider p = { .role = ROLE_NONE, .is_down = true };
     char secret[TOKEN_CODE_MAX];
 
-    assert_true(sessions_begin(sessions, &grant, (struct session_ties){ "k", "0" }, start, secret));
+    assert_true(sessions_begin(
+        sessions, &grant, (struct session_ties){ .refresh_token = "0" }, start, secret));
 
-    const struct credentials mine = sessions_credentials(sessions, secret, "k");
+    const struct credentials mine = sessions_credentials(sessions, secret, nullptr);
     const struct moment soon = after(SESSION_CONFIRM_AFTER_MS + SESSION_CONFIRM_AGAIN_MS - 1, 0);
     const struct moment late = after(SESSION_CONFIRMED_MS, 0);
     const struct moment later = after(SESSION_CONFIRMED_MS + SESSION_CONFIRM_AGAIN_MS, 0);

@@ -82,17 +82,12 @@ bool sign_in_is_allowed(const struct http_request *request, struct http_answer *
         return false;
     }
 
-    const char *why = http_check_origin(request->connection, true);
-    const char *key = http_header(request, SESSION_KEY_HEADER);
+    const char *foreign = http_check_origin(request->connection, true);
 
-    if (why == nullptr && (key == nullptr || key[0] == '\0')) {
-        why = "a sign-in needs the header " SESSION_KEY_HEADER " with a random value, which each "
-              "later request repeats; a program sends a token instead";
+    if (foreign != nullptr) {
+        http_problem(answer, MHD_HTTP_FORBIDDEN, foreign, nullptr);
     }
-    if (why != nullptr) {
-        http_problem(answer, MHD_HTTP_FORBIDDEN, why, nullptr);
-    }
-    return why == nullptr;
+    return foreign == nullptr;
 }
 
 /* The __Host- prefix of our cookies requires Secure and Path=/ (RFC 6265bis 4.1.3.2). */

@@ -97,14 +97,24 @@ static bool is_before(struct moment now, struct moment end)
     return now.monotonic_ms < end.monotonic_ms && now.wall_ms < end.wall_ms;
 }
 
-/* Hashes @secret together with the browser's @key. */
+/* Hashes @secret together with the browser's @key, which may be nullptr. */
 static bool hash_with_key(const char *secret, const char *key, uint8_t ret_hash[TOKEN_HASH_SIZE])
 {
     char both[4 * TOKEN_CODE_MAX];
 
+    if (key == nullptr) {
+        return token_hash(secret, ret_hash);
+    }
     /* No header can contain the line break, so a cookie cannot stand in for both. */
     (void)snprintf(both, sizeof both, "%s\n%s", secret, key);
     return token_hash(both, ret_hash);
+}
+
+/* Generates the secret of a new entry. */
+static bool draw(struct entry *e, const char *key, char ret_secret[TOKEN_CODE_MAX])
+{
+    e->is_open = true;
+    return token_new_code(ret_secret) && hash_with_key(ret_secret, key, e->hash);
 }
 
 /* Closes @e permanently if it has expired, or its token no longer has the role. Returns whether it
@@ -146,9 +156,9 @@ uint64_t sessions_invite(
 uint64_t sessions_add_link(
     struct sessions *s, const struct grant *grant, char ret_code[TOKEN_CODE_MAX])
 {
-    struct entry link = { .grant = *grant, .is_open = true };
+    struct entry link = { .grant = *grant };
 
-    if (!token_new_code(ret_code) || !token_hash(ret_code, link.hash)) {
+    if (!draw(&link, nullptr, ret_code)) {
         return 0;
     }
     (void)pthread_mutex_lock(&s->lock);
@@ -257,8 +267,7 @@ bool sessions_begin(
                              .due = after(now, SESSION_CONFIRM_AFTER_MS) };
 
     session.grant.ends = after(now, is_brief ? SESSION_CONFIRMED_MS : SESSION_MS);
-    session.is_open = true;
-    if (!token_new_code(ret_secret) || !hash_with_key(ret_secret, ties.key, session.hash)) {
+    if (!draw(&session, ties.key, ret_secret)) {
         return false;
     }
     if (ties.refresh_token != nullptr) {
@@ -283,10 +292,8 @@ struct credentials sessions_credentials(struct sessions *s, const char *secret, 
 {
     struct credentials credentials = { .sessions = s };
 
-    /* Without a key, and on failure, all zeros match no open session. */
-    if (key != nullptr) {
-        (void)hash_with_key(secret, key, credentials.session);
-    }
+    /* On failure, all zeros match no open session. */
+    (void)hash_with_key(secret, key, credentials.session);
     return credentials;
 }
 

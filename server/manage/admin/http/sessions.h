@@ -13,8 +13,8 @@
  * an account when that changes.
  *
  * Browsers send a cookie to every port of a host. So the dashboard also sends a random key, which
- * it keeps where only its own origin can read it. A session works only with the key with which it
- * began.
+ * it keeps where only its own origin can read it. A session works only with the key, or the lack of
+ * one, with which it began.
  *
  * A session from the identity provider counts only for a while after the provider has last
  * confirmed the person. Without a refresh token, it ends then.
@@ -103,10 +103,10 @@ uint64_t sessions_add_link(
 enum session_link_state sessions_link_state(
     struct sessions *s, uint64_t number, struct moment now, struct session_browser *ret_browser);
 
-/* What a session is bound to. */
+/* What a session is bound to. Each may be nullptr. */
 struct session_ties {
     const char *key;           /* of the browser */
-    const char *refresh_token; /* of the identity provider; may be nullptr */
+    const char *refresh_token; /* of the identity provider */
 };
 
 /* Creates a session, and sets grant->ends. Returns false when out of memory or of randomness. */
