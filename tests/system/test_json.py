@@ -190,7 +190,6 @@ def test_a_new_command_has_its_place_here():
     assert set(WITHOUT) <= set(known)
 
 
-def test_the_keys_of_a_link_stand_in_the_schema_where_releases_have_them():
-    links = json.loads(run("settings", "schema", "node").stdout)["properties"]["links"]
-    assert {"interface", "network", "answer"} <= set(links["items"]["properties"])
-    assert links["anyOf"] == [{"enum": ["auto", "none"]}, {"type": "array"}] and "type" not in links
+def test_the_schema_has_links_as_a_word_or_a_list():
+    words, links = json.loads(run("settings", "schema", "node").stdout)["properties"]["links"]["anyOf"]
+    assert words == {"enum": ["auto", "none"]} and {"interface", "network", "answer"} <= set(links["items"]["properties"])
