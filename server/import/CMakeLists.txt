@@ -104,6 +104,7 @@ add_library(import STATIC
   plan/define.c
   plan/dns.c
   plan/dns_finalize.c
+  plan/dns_search.c
   plan/dns_yaml.c
   plan/global_hosts.c
   plan/global_hosts6.c

@@ -189,7 +189,8 @@ static void finalize_ipv4(struct plan *p, const struct import_options *options)
     plan_finalize_withheld(p);
     plan_finalize_classes(p);
     plan_note_boot_files(p);
-    plan_finalize_dns(p, options->why_no_names);
+    plan_finalize_dns(p, options->why_no_names, options->account);
+    plan_add_dns_search(p);
 }
 
 /* Drops the IPv4 configuration of a file without IPv4 subnets: it applied to no client. */

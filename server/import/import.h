@@ -30,6 +30,7 @@ struct import_options {
     struct import_extra_file
         extra_files[IMPORT_EXTRA_FILES_MAX]; /* further files, if the format takes several */
     const char *why_no_names;                /* why DNS names are not imported; nullptr: they are */
+    const char *account;                     /* signs DDNS updates with Kerberos; or nullptr */
     bool pair_serves_alone;                  /* write that key */
     bool may_be_pair;                        /* see settings_write_pair_keys() */
     /* file that will receive the TSIG secrets; or nullptr */

@@ -75,7 +75,7 @@ static void note_hook(struct kea_import *in, struct tree *hook)
         { "_rbac.",      "give each user a token with a role instead (API.md)"                  },
         { "lease_query", plan_lost_leasequery                                                   },
         { "ddns_tuning", "a client has the name of its reservation here, else its own"          },
-        { "gss_tsig",    "the nodes sign DNS updates only with TSIG keys (NAMES.md)"            },
+        { "gss_tsig",    "write account under names, and store its keytab (NAMES.md)"           },
         { "mysql",       nullptr                                                                },
         { "pgsql",       nullptr                                                                },
         { "host_cache",  nullptr                                                                },

@@ -20,7 +20,7 @@
  * - dnsmasq, Pi-hole, OpenWrt: `domain`; `host-record`, `address` and `cname` in that domain as
  *   `records`; `dhcp-name-match` for `dhcp-ignore-names` as `never`; `dhcp-ttl` or `local-ttl`. All
  *   other names stay with dnsmasq.
- * - Windows Server: the DNS domain of each scope that updates DNS.
+ * - Windows Server: the DNS domain and servers of each scope that updates DNS, and the account.
  *
  * If the old server sent no domain name, the import keeps it that way with `domain-name: {send:
  * no}`.

@@ -16,8 +16,10 @@ struct plan_dns_config {
     const char *domain;
     bool is_updated; /* true: DDNS to a DNS server; false: the old server answered queries itself */
     bool without_reverse;
-    const char *ttl;    /* a duration; or nullptr */
-    const char *advice; /* how to point the resolver at the nodes, if they answer queries */
+    const char *ttl;        /* a duration; or nullptr */
+    const char *advice;     /* how to point the resolver at the nodes, if they answer queries */
+    const char *account;    /* in Active Directory, which signs the updates; or nullptr */
+    const char *moved_from; /* the domain that had the names, if @domain is another; or nullptr */
 };
 
 /* A zone that accepts DDNS updates. The name "*" matches all other zones. */
@@ -49,7 +51,7 @@ struct plan_dns {
     const struct plan_dns_config *config;
     const char *zone;
     const struct plan_name *servers;
-    const char *key, *reverse, *ttl; /* nullptr: not set */
+    const char *key, *account, *reverse, *ttl; /* nullptr: not set */
     bool is_refused;
 };
 
@@ -82,8 +84,12 @@ const char *plan_dns_name(struct plan *p, const char *name);
 /* Returns the domain-name option in effect for @subnet, or nullptr. */
 const char *plan_domain_of(const struct plan *p, const struct plan_subnet *subnet);
 
-/* Builds the `names` sections. If @why_not is set, it builds none and reports that reason. */
-void plan_finalize_dns(struct plan *p, const char *why_not);
+/* Builds the `names` sections. If @why_not is set, it builds none and reports that reason. An
+ * @account signs all updates, in place of the keys and accounts of the files. */
+void plan_finalize_dns(struct plan *p, const char *why_not, const char *account);
+
+/* Lets the clients of a domain whose names have moved also search the zone that has them now. */
+void plan_add_dns_search(struct plan *p);
 
 /* Reports the manual steps that the remaining sections need. The TSIG secrets will be written to
  * @keys_file; nullptr: nowhere. */

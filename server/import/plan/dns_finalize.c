@@ -66,7 +66,7 @@ static void finalize_reverse(struct plan *p, const struct plan_network *n, struc
     if (!plan_has_name(dns->servers, z->servers->name)) {
         dns->reverse = z->servers->name;
     }
-    if (z->key != nullptr && strcmp(key_of(p, z), dns->key) != 0) {
+    if (dns->key != nullptr && z->key != nullptr && strcmp(key_of(p, z), dns->key) != 0) {
         plan_note(
             p,
             PLAN_CHANGED,
@@ -96,8 +96,9 @@ static bool finalize_servers(struct plan *p, const struct plan_network *n, struc
         return false;
     }
     dns->servers = z->servers;
-    dns->key = key_of(p, z);
-    if (dns->reverse == nullptr) {
+    dns->key = dns->account == nullptr ? key_of(p, z) : nullptr;
+    /* Windows sent the PTR records to the servers of the domain */
+    if (dns->reverse == nullptr && dns->config->account == nullptr) {
         finalize_reverse(p, n, dns);
     }
     return true;
@@ -130,7 +131,7 @@ static const struct plan_dns_config *dns_config_of(struct plan *p, const struct 
 }
 
 static struct plan_dns *section_of(
-    struct plan *p, const struct plan_network *n, const char *why_not)
+    struct plan *p, const struct plan_network *n, const char *why_not, const char *account)
 {
     const struct plan_dns_config *config = dns_config_of(p, n);
     struct plan_dns *dns = config == nullptr ? nullptr : arena_array(&p->arena, 1, sizeof *dns);
@@ -152,6 +153,9 @@ static struct plan_dns *section_of(
                               .zone = config->domain,
                               .reverse = config->without_reverse ? "no" : nullptr,
                               .ttl = config->ttl };
+    if (config->is_updated) {
+        dns->account = account != nullptr ? account : config->account;
+    }
     return !config->is_updated || finalize_servers(p, n, dns) ? dns : nullptr;
 }
 
@@ -222,10 +226,21 @@ static void keep_domain(struct plan *p)
     }
 }
 
-void plan_finalize_dns(struct plan *p, const char *why_not)
+void plan_finalize_dns(struct plan *p, const char *why_not, const char *account)
 {
+    bool is_used = false;
+
     for (struct plan_network *n = p->networks; n != nullptr; n = n->next) {
-        n->dns = section_of(p, n, why_not);
+        n->dns = section_of(p, n, why_not, account);
+        is_used = is_used || (n->dns != nullptr && n->dns->account != nullptr);
+    }
+    if (account != nullptr && !is_used) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            0,
+            "the account %.80s: no imported network sends updates to a DNS server",
+            account);
     }
     hoist(p);
     assign_records(p);
@@ -294,8 +309,38 @@ static void note_key(struct plan *p, const struct plan_dns *dns, const char *key
     p->file = file;
 }
 
+static void note_account(struct plan *p, const struct plan_dns *dns)
+{
+    plan_note(
+        p,
+        PLAN_CHANGED,
+        dns->config->line,
+        "the nodes update the names in %s as %s once they have its password or keytab, which the "
+        "dashboard's page DNS stores; check that each server under names is a domain controller",
+        dns->zone,
+        dns->account);
+    plan_advise(p, "leasehold names key add FILE --account %s stores it too", dns->account);
+}
+
+static void note_move(struct plan *p, const struct plan_dns *dns)
+{
+    plan_note(
+        p,
+        PLAN_LEFT_OUT,
+        dns->config->line,
+        "the names in %s of clients that do not register themselves, such as printers: that zone "
+        "takes updates only from an account of the domain, so they move to %s; to keep them, "
+        "press Use Active Directory on the dashboard's page DNS",
+        dns->config->moved_from,
+        dns->zone);
+    plan_advise(p, "or import again with --account USER@%s", dns->config->moved_from);
+}
+
 static void note_section(struct plan *p, const struct plan_dns *dns, const char *keys_file)
 {
+    if (dns->config->moved_from != nullptr) {
+        note_move(p, dns);
+    }
     if (dns->servers == nullptr) {
         plan_note(
             p,
@@ -317,7 +362,9 @@ static void note_section(struct plan *p, const struct plan_dns *dns, const char 
             dns->zone,
             dns->servers->name);
     }
-    if (strcmp(dns->key, "none") != 0) {
+    if (dns->account != nullptr) {
+        note_account(p, dns);
+    } else if (strcmp(dns->key, "none") != 0) {
         note_key(p, dns, keys_file);
     }
 }

@@ -64,6 +64,7 @@ void plan_write_dns(struct yaml_out *y, const struct plan *p, const struct plan_
     yaml_out_pair(y, "zone", dns->zone);
     write_some(y, "server", dns->servers);
     yaml_out_pair(y, "key", dns->key);
+    yaml_out_pair(y, "account", dns->account);
     yaml_out_switch(y, "reverse", dns->reverse);
     yaml_out_pair(y, "ttl", dns->ttl);
     plan_write_names(y, "never", p->dns.never);

@@ -39,7 +39,9 @@ static const char import_more[] =
     "that its clients renew with the cluster. Of two partners, the first gives the DUID.\n\n"
     "Names in DNS become the key names. The secrets of their keys go to a file beside "
     "--output, network.keys for network.yaml. If a node runs here and its cluster cannot "
-    "take names yet, the import leaves them out; --names yes or no decides it.\n\n"
+    "take names yet, the import leaves them out; --names yes or no decides it. With "
+    "--account, the nodes sign the updates as that user of Active Directory, and the names of "
+    "Windows Server stay in their zone.\n\n"
     "--json prints one value with the settings, these reports (notes), and the "
     "errors that settings check would report (problems).";
 
@@ -933,7 +935,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "convert " what " into a network.yaml",                  \
         .more = import_more,                                             \
         .options = OPTIONS(OPT(MAP), OPT(CHARSET), OPT(OUTPUT), OPT(JSON), OPT(STRICT), \
-                   OPT(NAMES), OPT(SOCKET)), \
+                   OPT(NAMES), OPT(ACCOUNT), OPT(SOCKET)), \
         .run = ctl_import,                                               \
     },
     IMPORT_FORMATS(X)
@@ -948,7 +950,7 @@ const struct ctl_command ctl_commands[] = {
                 "with a reservation. Prints the differences in addresses, times, options and "
                 "boot fields, and reports what the import left out and the settings do not "
                 "contain either. Needs no server. The exit code is 1 if anything differs.",
-        .options = OPTIONS(OPT(MAP), OPT(CHARSET), OPT(FORMAT), OPT(JSON)),
+        .options = OPTIONS(OPT(MAP), OPT(CHARSET), OPT(ACCOUNT), OPT(FORMAT), OPT(JSON)),
         .run = ctl_import_compare,
     },
     {

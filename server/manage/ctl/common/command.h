@@ -107,6 +107,7 @@ enum ctl_exit {
     X(BACKUP, "backup", 0, "ANSWER", "daily backups on the new nodes: yes or no")                         \
     X(KEEP, "keep", 0, "N", "how many snapshots stay (default 14)")                                       \
     X(NAMES, "names", 0, "ANSWER", "import the DNS names: yes or no")                                    \
+    X(ACCOUNT, "account", 0, "USER@DOMAIN", "the user in Active Directory that signs DNS updates")       \
     X(NOTIFY, "notify", 0, "RECEIVER", "who is notified of alerts: a mail address, a URL, or no")         \
     X(SIGN_OUT, "sign-out", 0, nullptr, "end all sessions and links of this node")                           \
     X(ASK, "ask", 0, "ADDRESS", "ask this resolver, 10.0.0.1 or 10.0.0.1:5353")                           \

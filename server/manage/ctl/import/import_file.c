@@ -227,6 +227,7 @@ int import_choose_features(
     const char *given = line->values[CTL_OPTION_NAMES];
     const struct import_target target = is_for_cluster ? ask_target(line) : target_of(nullptr);
 
+    options->account = line->values[CTL_OPTION_ACCOUNT];
     options->may_be_pair = target.n_voters == 2;
     options->pair_serves_alone = target.pair_serves_alone;
     options->n_nodes = target.n_servers;
