@@ -77,7 +77,7 @@ def test_all_files_together_are_small_and_each_is_used(lab):
     assert wait_for(lambda: lab.nodes[1].get("/healthz"))
     served = [ask_for_text(lab.nodes[1], "GET", f"/dashboard/{os.path.basename(path)}") for path in FILES]
     assert {status for status, _, _ in served} == {200}
-    assert len(gzip.compress("".join(text for _, _, text in served).encode())) < 181000
+    assert len(gzip.compress("".join(text for _, _, text in served).encode())) < 182500
     used, waiting = set(), ["dashboard.html", "setup.html"]
     while waiting:
         used.add(name := waiting.pop())

@@ -1,6 +1,7 @@
 """The page of DNS names in a real browser, by the keyboard: from off to names that a real resolver finds, and on until the
 cluster has no quorum."""
 import json
+import re
 from urllib.parse import quote
 
 import pytest
@@ -215,6 +216,37 @@ def test_with_ddns_the_server_is_tested_and_its_alert_is_shown(lab, page):
         page.sees("The DNS server has the name, but a resolver of the clients does not find the name.")
         apply_settings(lab, SETTINGS)
         page.sees("DNS names are off")
+
+
+def test_a_form_sets_up_active_directory_and_the_test_names_the_cause(lab, page, tmp_path):
+    """No controller runs here; test_domain.py has one."""
+    domain, account = "corp.example", "dhcp@corp.example"
+    before = f"names: {{zone: dhcp.{domain}}}\noptions: {{domain-name-servers: [{PRIMARY}]}}\n{SETTINGS}"
+    apply_settings(lab, before)
+    page.go("names")
+    page.sees(f"The nodes answer for dhcp.{domain}.")
+    page.press("Use Active Directory")
+    assert [page.field(label).get_attribute("value") for label in ("Domain", "Domain controllers")] == [domain, PRIMARY]
+    page.type("Account", "CORP\\dhcp" + Keys.ENTER)
+    page.sees(f"Give the password or a keytab of {account}.")
+    page.looks_right("names-domain")
+    page.type("Password", "a secret" + Keys.ENTER)
+    page.sees("Use Active Directory: No client loses its address")
+    assert get(lab, "names/keys")["keys"] == []
+    page.press("Apply")
+    page.sees("No domain controller takes updates.")
+    assert re.fullmatch(r"[A-Z]\w+( \S+){4,}\.", page.text_of(".names-side li .alarm"))  # the node's sentence
+    assert source(lab) == before.replace(f"dhcp.{domain}", f'{domain}, server: {PRIMARY}, account: "{account}"')
+    assert [key["name"] for key in get(lab, "names/keys")["keys"]] == [account]
+    page.looks_right("names-domain-failing")
+    (tmp_path / "empty.keytab").write_bytes(b"\x05\x02")
+    page.press("Change the account")
+    page.field("Or a keytab").send_keys(str(tmp_path / "empty.keytab"))
+    page.press("Continue")
+    page.until(lambda: "keytab" in page.text_of("dialog .refusal"))
+    page.press("Cancel")
+    assert all("status of 400" in text for text in page.complaints())
+    apply_settings(lab, SETTINGS)
 
 
 def test_a_reader_pages_through_many_names_and_changes_nothing(lab, page):

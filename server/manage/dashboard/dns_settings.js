@@ -16,7 +16,7 @@ import { isMap, parse, set, Unsure, valueAt } from "./yaml.js";
  */
 
 /** @param {string} name */
-const canonical = (name) => name.trim().toLowerCase().replace(/\.$/, "");
+export const canonical = (name) => name.trim().toLowerCase().replace(/\.$/, "");
 
 /**
  * Returns a record's name without the zone, as the node reads it.
@@ -42,18 +42,25 @@ export async function edited(edit) {
 }
 
 /**
+ * Writes these keys into the `names` of all networks.
+ * @param {string} text
+ * @param {object} keys
+ */
+export function withNames(text, keys) {
+  const { names, networks } = parse(text).value;
+  const named = set(text, ["names"], { ...isMap(names) && names, ...keys });
+  // If each network says `names: no`, the line at the top would have no effect.
+  const all = listOf(networks);
+  const off = all.every((/** @type {{names?: string}} */ n) => n.names) ? [...all.keys()] : [];
+  return off.reduce((t, i) => set(t, ["networks", i, "names"]), named);
+}
+
+/**
  * Gives all networks names in `zone`, after a review.
  * @param {string} zone
  */
 export async function turnOn(zone) {
-  const { live, source } = await edited((text) => {
-    const { names, networks } = parse(text).value;
-    const named = set(text, ["names"], { ...isMap(names) && names, zone });
-    // If each network says `names: no`, the line at the top would have no effect.
-    const all = listOf(networks);
-    const off = all.every((/** @type {{names?: string}} */ n) => n.names) ? [...all.keys()] : [];
-    return off.reduce((t, i) => set(t, ["networks", i, "names"]), named);
-  });
+  const { live, source } = await edited((text) => withNames(text, { zone }));
   const title = "Turn DNS names on";
   const comment = `turn DNS names on, in ${zone}`;
   await review(source, { title, live, comment, forecast: undefined, done: undefined });
@@ -65,7 +72,7 @@ export async function turnOn(zone) {
  * @param {string} zone
  * @returns {Path[]}
  */
-function placesOf(text, zone) {
+export function placesOf(text, zone) {
   const settings = parse(text).value;
   const networks = listOf(settings.networks);
   const own = [...networks.keys()].filter((i) => networks[i].names);

@@ -3,6 +3,7 @@
 import { ask, may, mayChange } from "./ask.js";
 import { busyWith, later } from "./busy.js";
 import { checkCard, keepTesting } from "./dns_check.js";
+import { useDomain } from "./dns_domain.js";
 import { addRecord, changeRecord, removeRecord, turnOn } from "./dns_settings.js";
 import { button, draw, h, link, to } from "./dom.js";
 import { copyButton, linesOf } from "./lines.js";
@@ -24,7 +25,7 @@ import { count, listed, prose, sentence, withFullStop } from "./words.js";
  */
 
 /**
- * @typedef {{zone: string, servers: string[], networks: string[]}} Zone
+ * @typedef {{zone: string, servers: string[], account: ?string, networks: string[]}} Zone
  * @typedef {{name: string, title: string}} Resolver
  * @typedef {{text?: string, warnings?: string[], error?: string}} Lines
  * @typedef {{names: Name[], next: ?number, more?: number}} List
@@ -101,6 +102,11 @@ export async function load({ query }, isAsked) {
   return { zones, resolvers, list: shown, lines, resolver: chosen, query };
 }
 
+/** @param {Zone[]} zones */
+const domainButton = (zones) => button(
+  zones.some((z) => z.account) ? "Change the account" : "Use Active Directory",
+  () => act(() => useDomain(zones)));
+
 /* --- while they are off --- */
 
 const zoneField = h("input", {
@@ -133,7 +139,8 @@ function offOf() {
       h("small", { id: "zone-hint" }, prose("The domain of the names. Take `home.arpa`, a name "
         + "under `.internal`, or a subdomain of your own domain, but not `.local`."))),
     refusal,
-    h("p", { class: "row" }, h("button", { class: "button main" }, "Turn DNS names on"))));
+    h("p", { class: "row" }, h("button", { class: "button main" }, "Turn DNS names on"),
+      domainButton([]))));
 }
 
 /* --- the list --- */
@@ -267,6 +274,7 @@ export function render(data) {
         mayChange("admin") && answered.length > 0
           && button("Add a record", () => addRecord(answered), "main"),
         mayChange("operate") && answered.length < zones.length && button("Send them again", sync),
+        mayChange("admin") && domainButton(zones),
         may("admin") && link("Open the settings", settings, "button"))),
     problemList(alertsOf(state.status)),
     h("div", { class: "halves" },
