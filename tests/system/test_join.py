@@ -176,7 +176,7 @@ def test_a_container_can_be_stopped_while_it_joins_and_tries_until_the_cluster_a
 
 def test_only_an_admin_handles_tokens(office):
     first = found(office)
-    tokens = {role: first.sh(f"leasehold token add {role} --role {role} --cluster").strip()
+    tokens = {role: first.sh(f"leasehold token add {role} --role {role}").strip()
               for role in ("read", "operate", "admin")}
 
     def ask(role, method, name="", body=None):
