@@ -28,9 +28,9 @@ struct listing {
     struct table *table;
 };
 
-#define COLUMNS                                                                                    \
-    "address,prefix_length,hw_address,duid,client_id,iaid,hostname,client_hostname,state,expires_" \
-    "at"
+#define COLUMNS                                                      \
+    "address,prefix_length,hw_address,duid,client_id,iaid,hostname," \
+    "client_hostname,state,expires_at"
 
 static bool add_lease(void *data, const struct row_reader *lease)
 {
