@@ -142,6 +142,17 @@ def test_a_script_does_not_undo_the_edit_of_somebody_else(node):
     assert ask(node, "PUT", "networks/lab?accept=file-outdated", vlan(40, **{"lease-time": "5h"}))[0] == 200
 
 
+def test_a_copy_of_a_network_that_somebody_else_has_added_gets_outdated(node, tmp_path):
+    token = ask(node, "POST", "tokens", {"name": "colleague", "role": "admin"})[1]["token"]
+    file = tmp_path / "guests.yaml"
+    assert over_https(node, "PUT", "/v1/networks/guests", token, json.dumps(vlan(50)).encode())[0] == 200
+    file.write_text(do(node, "network", "show", "guests"))
+    assert do(node, "network", "apply", "guests", str(file)).startswith("unchanged")
+    assert over_https(node, "PUT", "/v1/networks/guests", token, json.dumps(vlan(50, **{"lease-time": "5h"})).encode())[0] == 200
+    status, _, err = ctl(node, "network", "apply", "guests", str(file))
+    assert status == 1 and "--accept file-outdated" in err and "5h" in source(node)
+
+
 def test_scripts_add_networks_at_the_same_moment_by_all_nodes(lab, node):
     numbers = range(100, 112)
     with ThreadPoolExecutor(len(numbers)) as pool:

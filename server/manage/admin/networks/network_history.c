@@ -91,6 +91,23 @@ static uint64_t find_base(
     return own;
 }
 
+/* Returns the newest version from @oldest to before @current that has exactly @d, or 0. */
+static uint64_t find_copied(
+    const struct http_request *request,
+    const struct network_draft *d,
+    uint64_t oldest,
+    uint64_t current)
+{
+    for (uint64_t version = current; version-- > oldest;) {
+        json_auto_t *then = nullptr;
+
+        if (find_at(request, d->name, version, &then) && json_equal(then, d->value)) {
+            return version;
+        }
+    }
+    return 0;
+}
+
 uint64_t network_history_outdated_since(
     const struct http_request *request, const struct network_draft *d, uint64_t current)
 {
@@ -100,9 +117,15 @@ uint64_t network_history_outdated_since(
     json_auto_t *then = nullptr;
     json_auto_t *now = nullptr;
 
-    if (base == current || !find_at(request, d->name, base, &then) ||
-        (own == 0 && !json_equal(then, d->value)) || !find_at(request, d->name, current, &now)) {
+    if (base == current || !find_at(request, d->name, current, &now) || json_equal(now, d->value)) {
         return 0;
     }
-    return yaml_update_takes_back(then, now, d->value) ? base + 1 : 0;
+    if (own != 0 && find_at(request, d->name, own, &then) &&
+        yaml_update_takes_back(then, now, d->value)) {
+        return own + 1;
+    }
+
+    const uint64_t copied = find_copied(request, d, base, current);
+
+    return copied == 0 ? 0 : copied + 1;
 }

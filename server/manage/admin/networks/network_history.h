@@ -12,9 +12,8 @@ bool network_history_is_same(
     const struct http_request *request, const char *name, uint64_t one, uint64_t other);
 
 /* Returns 0, unless @d would take back what others have changed in its network since the caller
- * last changed it, up to the version @current. Then it returns the first version after the
- * caller's. If no change of the caller is stored, @d is outdated only if the oldest version has
- * exactly it. */
+ * last changed it, up to the version @current. Then it returns the first version after the one
+ * that @d stems from: the caller's, or a later one that has exactly @d. */
 uint64_t network_history_outdated_since(
     const struct http_request *request, const struct network_draft *d, uint64_t current);
 
