@@ -139,11 +139,11 @@ void dhcpd_take_statements(
     struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_scope *scope);
 
 /* The same for one statement. */
-/* Returns true if the value of the statement means off or default. */
-bool dhcpd_is_off(struct dhcpd_statement *s);
-
 void dhcpd_take_statement(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope);
+
+/* Returns true if the value of the statement means off or default. */
+bool dhcpd_is_off(struct dhcpd_statement *s);
 
 /* Reports the statements that were not imported. */
 void dhcpd_note_rest(struct dhcpd_import *in, struct dhcpd_statement *s);

@@ -70,8 +70,8 @@ static void line_up(struct kea_import *in, struct name_index *last_of_links, str
             PLAN_CHANGED,
             lone->o->line,
             "a later subnet of %s: Kea gave the clients there addresses of %s; here it is a "
-            "network "
-            "of its own, so their node or relay must have its address in the earlier one",
+            "network of its own, so their node or relay must have its address in the earlier "
+            "one",
             lone->link,
             prefix_of(last->o));
         plan_set_minor(in->plan);
