@@ -55,8 +55,7 @@ static const struct network *network_of(const struct query_view *v, const struct
     const struct network *n = is_global(link) ? network_of_link(v, link) : nullptr;
 
     n = n != nullptr ? n : network6_locate(v->map, l->prefix).network;
-    n = n != nullptr || is_global(link) ? n
-                                        : network6_of_interface_id(v->map, l->client.interface_id);
+    n = n != nullptr ? n : network6_of_interface_id(v->map, l->client.interface_id);
     n = n != nullptr || ip6_is_any(link) ? n : network6_of_link(v->map, link);
     return n != nullptr || !ip6_is_any(link) ? n : network_map_by_name(v->map, l->network);
 }

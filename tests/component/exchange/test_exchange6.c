@@ -1,5 +1,6 @@
 #include <stdio.h>
 
+#include "server/dhcp/policy/v6/impact6.h"
 #include "storage/store6.h"
 #include "support/exchange_case.h"
 #include "support/site6.h"
@@ -523,6 +524,39 @@ TEST(the_options_of_the_first_subnet_go_to_no_client_with_an_address_of_another)
         const struct last_reply6 h = site6_last_reply(&node);
 
         assert_int_equal(message6_option(&h.message, OPTION6_DNS_SERVERS).at[15], 0x53 + i);
+    }
+}
+
+TEST(the_forecast_knows_who_gets_the_dns_servers_of_a_subnet_without_pools)
+{
+    site6_apply(
+        &node,
+        "networks:\n- name: lan\n  ipv6:\n    subnets:\n"
+        "    - {subnet: 'fd00:2::/64', pools: [], options: {dns-servers: ['fd00::54']}}\n"
+        "    - {subnet: 'fd00:1::/64'}\n"
+        "    reservations: [{hw-address: '02:00:00:00:00:01', address: 'fd00:2::9'}]\n");
+
+    const struct network_map *map = store_map(node.store);
+    const struct forecast_context context = { .map = map, .before = map };
+
+    for (unsigned client = 1; client <= 2; client++) {
+        assert_int_equal(
+            site6_exchange(&node, MSG6(REQUEST, client, .na = "", .more = "0006 0002 0017")), 1);
+
+        const struct last_reply6 h = site6_last_reply(&node);
+
+        assert_int_equal(message6_option(&h.message, OPTION6_DNS_SERVERS).n > 0, client == 1);
+    }
+
+    struct lease6_walk walk = { .range = prefix6_range(prefix6_of(IP6_ANY, 0)) };
+    struct lease6 l;
+
+    assert_int_equal(n_rows(), 3);
+    while (lease6_table_next(store6_leases(node.store), &walk, &l)) {
+        const struct outlook o = impact6_outlook(&context, &l);
+
+        assert_int_equal(
+            outlook_dns(network_map_settings(map), &o) == OUTLOOK_GIVEN, o.reservation != nullptr);
     }
 }
 

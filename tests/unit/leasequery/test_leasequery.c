@@ -178,6 +178,18 @@ TEST(rule_185_a_lease_whose_pool_is_gone_stays_on_the_link_of_its_relay)
     assert_string_equal(by_tcp(BY_LINK(CASE_EAST)), "m15 c1 +1 +3 m17 c2 +2 m16");
 }
 
+TEST(rule_185_a_lease_whose_pool_is_gone_stays_on_the_link_of_its_interface_id)
+{
+    struct lease6 l;
+
+    bind_few();
+    assert_true(lease6_table_find(c.leases, query_case_prefix(2), &l));
+    l.client.interface_id = bytes_of_text("olt3");
+    assert_int_equal(lease6_table_put(c.leases, &l), 0);
+    query_case_apply(&c, WITH_EAST("interface-ids: olt3, subnets: [{subnet: '2001:db8:7::/64'}]"));
+    assert_string_equal(by_udp(by_client(2, ip6_of(0x20010db800070000, 0))), "m15 c2 +2");
+}
+
 TEST(rule_185_the_link_of_a_link_local_relay_is_told_by_a_global_address)
 {
     query_case_apply(

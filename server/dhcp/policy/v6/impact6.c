@@ -55,26 +55,6 @@ static const struct network *network_of(
     return n == nullptr || !n->ipv6.is_on || is_strange ? nullptr : n;
 }
 
-/* Returns the options of the subnet of the relay's link-address, else those of the first. A client
- * with an address gets them only if it can have one of that subnet too. */
-static const struct option_list *options_of_link(const struct outlook *o, struct ip6 link)
-{
-    const struct network6 *n = &o->network->ipv6;
-    const struct subnet6 *found = n->subnets;
-    bool is_given = o->kind == OUTLOOK_PREFIX;
-
-    if (n->n_subnets == 0) {
-        return nullptr;
-    }
-    FOREACH(s, n->subnets, n->n_subnets) {
-        found = prefix6_contains(s->prefix, link) ? s : found;
-    }
-    FOREACH(pool, found->pools, found->n_pools) {
-        is_given = is_given || classes_admit(&pool->classes, &o->classes);
-    }
-    return is_given ? &found->options : nullptr;
-}
-
 static bool is_blocked(const struct network_map *map, struct prefix6 p)
 {
     return lease6_kind_of(p) == LEASE6_ADDRESS && network6_is_address_blocked(map, p.address);
@@ -101,6 +81,30 @@ static bool find_reserved(
         }
     }
     return is_found;
+}
+
+/* Returns the options of the subnet of the relay's link-address, else those of the first. A client
+ * with an address gets them only if it can have one of that subnet too. */
+static const struct option_list *options_of_link(
+    const struct network_map *map, const struct outlook *o, const struct lease6 *l)
+{
+    const struct network6 *n = &o->network->ipv6;
+    const struct subnet6 *found = n->subnets;
+    struct prefix6 reserved = {};
+
+    if (n->n_subnets == 0) {
+        return nullptr;
+    }
+    FOREACH(s, n->subnets, n->n_subnets) {
+        found = prefix6_contains(s->prefix, l->client.link_address) ? s : found;
+    }
+
+    bool is_given = o->kind == OUTLOOK_PREFIX || find_reserved(map, o, found, l->prefix, &reserved);
+
+    FOREACH(pool, found->pools, found->n_pools) {
+        is_given = is_given || classes_admit(&pool->classes, &o->classes);
+    }
+    return is_given ? &found->options : nullptr;
 }
 
 /* Sets the way and the place of @o, whose client has @own. */
@@ -159,7 +163,7 @@ struct outlook impact6_outlook(const struct forecast_context *context, const str
     if (classify_is_blocked(settings, &o.classes)) {
         return unanswered;
     }
-    o.of_link = options_of_link(&o, l->client.link_address);
+    o.of_link = options_of_link(map, &o, l);
     place(map, l->prefix, &o);
     return o;
 }
