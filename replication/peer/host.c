@@ -859,6 +859,7 @@ static void start_timers(struct host *h)
     h->tick.data = h;
     h->checkpoint.data = h;
     (void)uv_prepare_start(&h->turn, on_turn);
+    (void)uv_timer_start(&h->tick, on_tick, 0, 0); /* before the first packet is read */
     h->slow_at = uv_now(h->config.loop) + HOST_CHECKPOINT_MS;
 }
 

@@ -137,6 +137,19 @@ TEST(a_single_node_at_rest_writes_one_entry_when_it_stops)
     assert_int_equal(store_applied_index(store()), before + 1);
 }
 
+TEST(the_first_tick_comes_in_the_first_turn)
+{
+    cluster.config.heartbeat_ms = MINUTE_MS; /* so that no tick of Raft is due */
+    cluster.config.election_ms = 5 * MINUTE_MS;
+    cluster_start(&cluster, 0);
+
+    struct instant *ticked_at = &cluster.nodes[0].replica->slow_log.ticked_at;
+
+    *ticked_at = INSTANT_NEVER;
+    (void)uv_run(&cluster.loop, UV_RUN_NOWAIT);
+    assert_true(instant_before(*ticked_at, INSTANT_NEVER));
+}
+
 /* Returns whether node 0 is at rest, without waiting for the time that must pass first. */
 static bool is_at_rest(struct cluster *c, void *)
 {
