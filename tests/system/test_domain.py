@@ -125,10 +125,12 @@ def test_a_missing_or_wrong_password_is_named_and_not_tried_until_the_account_is
     give_password(node, "wrong")
     assert_alert(world, "BADPASSWORD; the password or keytab of the account is wrong")
     assert all(n.log_text().count("answer=BADPASSWORD reason=") <= 2 for n in world.lab.nodes.values())
-    assert sign_ins(node) == ["BADPASSWORD"] * 2
+    assert wait_for(lambda: sign_ins(node) == ["BADPASSWORD"] * 2, LONG_S, LOOK_S)
+    assert sign_ins(node) == sign_ins(node) == ["BADPASSWORD"] * 2
+    assert node.log_text().count("answer=BADPASSWORD reason=") <= 4  # it may have led meanwhile
     give_password(node, PASSWORD)
     assert_named(world, world.printer)
-    assert sign_ins(node) == ["NOERROR"] * 2
+    assert wait_for(lambda: sign_ins(node) == ["NOERROR"] * 2, LONG_S, LOOK_S)
     assert_no_alert(world)
 
 
@@ -210,20 +212,22 @@ def test_a_pointer_of_another_account_is_replaced_once_the_zone_allows_it(world)
 
 
 def flags_for(world, machine, flags, name):
-    """Renews with option 81, and returns the flags of the ACK."""
+    """Renews with option 81, and returns the flags of the ACK, or None if it lacks the option."""
     option = (FQDN, bytes([flags, 0, 0]) + name.encode())
 
     def ask():
         world.relay.send(machine.message(REQUEST, 81, [option], machine.address))
-        return [reply.options[FQDN] for reply in world.relay.replies(1)
+        return [reply.options.get(FQDN) for reply in world.relay.replies(1)
                 if reply.type == ACK and reply.xid == 81 and reply.yiaddr == machine.address]
-    return wait_for(ask)[0][0] & (SERVER_UPDATES | NO_UPDATES)
+    answer = wait_for(ask, LONG_S)[0]
+    return answer and answer[0] & (SERVER_UPDATES | NO_UPDATES)
 
 
 def test_a_member_registers_its_own_name_also_if_it_had_a_lease_before_it_joined(world):
     member, guest = world.relay.get(Machine(world.domain, ""), Machine(world.domain, ""))
-    assert flags_for(world, member, 0, "PC1") == NO_UPDATES
-    assert flags_for(world, member, 0, f"PC1.{ZONE.upper()}") == NO_UPDATES
+    assert flags_for(world, member, 0, "PC1") is None  # so Windows writes its PTR record too
+    assert flags_for(world, member, 0, f"PC1.{ZONE.upper()}") is None
+    assert flags_for(world, member, NO_UPDATES, "PC1") == NO_UPDATES
     assert flags_for(world, guest, SERVER_UPDATES, "GUEST") == SERVER_UPDATES
     assert_named(world, guest, "guest")
     assert records(world, "pc1", member.address) == ([], [])

@@ -52,7 +52,7 @@ struct bytes client_name_original(const struct client_name *client, uint8_t buff
 static bool registers_itself(const struct client_name *client)
 {
     return client->is_in_directory && client->has_fqdn &&
-           (client->fqdn.flags & FQDN_SERVER_UPDATES) == 0;
+           (client->fqdn.flags & (FQDN_SERVER_UPDATES | FQDN_NO_UPDATES)) == 0;
 }
 
 enum name_wish client_name_wish(
@@ -104,12 +104,12 @@ struct bytes client_name_fqdn_option(
 {
     struct writer w = writer_of(buffer->fqdn, sizeof buffer->fqdn);
 
-    if (!client->has_fqdn) {
+    /* Windows leaves its PTR record to a server that handles the option, and else writes it too.
+     * Microsoft does not document that the N flag has the same effect. */
+    if (!client->has_fqdn || registers_itself(client)) {
         return bytes_of(nullptr, 0);
     }
-    if (registers_itself(client)) { /* also if its reservation has a name */
-        fqdn_answer(&client->fqdn, bytes_of(nullptr, 0), &w);
-    } else if (label.n > 0) {
+    if (label.n > 0) {
         fqdn_answer_with_records(&client->fqdn, label, client->zone, &w);
     } else {
         fqdn_answer(&client->fqdn, given_name(client), &w);

@@ -51,8 +51,8 @@ struct bytes client_name_of_lease(
     struct ip address,
     struct name_buffer *buffer);
 
-/* Builds the Client FQDN option of the reply; empty if the client sent none. Without a @label, the
- * host name of the reservation takes precedence over the client's own. */
+/* Builds the Client FQDN option of the reply; empty if the client sent none, or registers itself in
+ * a domain. Without a @label, the reservation's host name takes precedence over the client's. */
 struct bytes client_name_fqdn_option(
     const struct client_name *client, struct bytes label, struct name_buffer *buffer);
 

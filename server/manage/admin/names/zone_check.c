@@ -1,8 +1,10 @@
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
+#include "base/hash.h"
 #include "base/monotonic.h"
 #include "base/own.h"
 #include "proto/dhcp6/option.h"
@@ -19,6 +21,7 @@
 #include "server/services/json/object.h"
 #include "storage/names/row.h"
 #include "storage/settings/names.h"
+#include "storage/store_names.h"
 
 /*
  * GET /v1/names/check: queries DNS for one name of a zone, at its authoritative servers and at the
@@ -45,6 +48,7 @@ struct plan {
     bool is_known, is_answered; /* the settings have it; the nodes are authoritative */
     bool has_account, has_secret;
     struct tsig_key account;
+    uint64_t n_syncs; /* changes with each `leasehold names sync` */
     unsigned n, n_resolvers;
     struct asked at[SERVERS_MAX];
 };
@@ -96,6 +100,7 @@ static void add_authorities(
     p->is_answered = names->n_servers == 0;
     p->has_account = names->account.n > 0;
     p->has_secret = p->has_account && stored_key_find(sources->store, names->account, &p->account);
+    p->n_syncs = store_names_compares(sources->store);
     for (unsigned i = 0; i < names->n_servers; i++) {
         p->at[p->n++] =
             (struct asked){ .kind = SERVER_DDNS, .server = ddns_server_of(&names->servers[i]) };
@@ -283,20 +288,69 @@ static json_t *result_json(
 
 /* --- the account --- */
 
+/* The latest attempts with a wrong password. Any reader can ask for a check, and the dashboard does
+ * so unasked, so repeating them would lock the account. */
+static struct {
+    pthread_mutex_t lock;
+    unsigned n;
+
+    struct {
+        uint64_t attempt;
+        int64_t until_ms;
+    } at[4 * NAMES_SERVERS_MAX];
+} rejected = { .lock = PTHREAD_MUTEX_INITIALIZER };
+
+static uint64_t attempt_of(const struct plan *p, unsigned i)
+{
+    uint64_t digest = hash64(bytes_of_text(p->account.name), p->n_syncs);
+
+    digest = hash64(bytes_of_text(p->account.secret), digest);
+    return hash64(bytes_of(&p->at[i].server, sizeof p->at[i].server), digest);
+}
+
+static bool was_rejected(uint64_t attempt)
+{
+    bool is_found = false;
+
+    (void)pthread_mutex_lock(&rejected.lock);
+    for (unsigned i = 0; i < ARRAY_LENGTH(rejected.at); i++) {
+        is_found |= rejected.at[i].attempt == attempt && monotonic_ms() < rejected.at[i].until_ms;
+    }
+    (void)pthread_mutex_unlock(&rejected.lock);
+    return is_found;
+}
+
+static void note_rejection(uint64_t attempt)
+{
+    (void)pthread_mutex_lock(&rejected.lock);
+
+    const size_t i = rejected.n++ % ARRAY_LENGTH(rejected.at);
+
+    rejected.at[i].attempt = attempt;
+    rejected.at[i].until_ms = monotonic_ms() + HANDSHAKE_WRONG_PASSWORD_MS;
+    (void)pthread_mutex_unlock(&rejected.lock);
+}
+
 /* Signs in at all servers at once, which come first in the plan. */
 static void check_account(const struct plan *p, json_t *results)
 {
     struct handshake *handshakes[NAMES_SERVERS_MAX] = {};
+    bool tries[NAMES_SERVERS_MAX] = {};
     const unsigned n = p->n - p->n_resolvers;
+    const enum ddns_result untried = p->has_secret ? DDNS_BADPASSWORD : DDNS_NOKEY;
     char server[DDNS_SERVER_TEXT_MAX];
 
-    for (unsigned i = 0; i < n && p->has_secret; i++) {
-        handshakes[i] = handshake_start(&p->account, &p->at[i].server, -1);
+    for (unsigned i = 0; i < n; i++) {
+        tries[i] = p->has_secret && !was_rejected(attempt_of(p, i));
+        handshakes[i] = tries[i] ? handshake_start(&p->account, &p->at[i].server, -1) : nullptr;
     }
     for (unsigned i = 0; i < n; i++) {
         struct gss_tsig *key = nullptr;
-        const enum ddns_result r = p->has_secret ? handshake_end(handshakes[i], &key) : DDNS_NOKEY;
+        const enum ddns_result r = tries[i] ? handshake_end(handshakes[i], &key) : untried;
 
+        if (tries[i] && r == DDNS_BADPASSWORD) {
+            note_rejection(attempt_of(p, i));
+        }
         (void)gss_tsig_unref(key);
         (void)json_array_append_new(
             results,

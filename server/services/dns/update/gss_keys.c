@@ -13,8 +13,6 @@
  */
 constexpr int TRUSTED_MS = 5000;
 constexpr int PAUSE_MS = 1000; /* after a failed handshake; the updater backs off further */
-/* A domain locks an account after a few wrong passwords in half an hour. */
-constexpr int WRONG_PASSWORD_MS = 15 * 60 * 1000;
 
 /* The last handshake of an account with a server. */
 struct gss_key {
@@ -41,7 +39,7 @@ static void end_handshake(struct gss_key *k, struct instant now)
 
     const int64_t ms = k->result == DDNS_NOERROR
                            ? (int64_t)gss_tsig_lifetime_s(k->account.negotiated) * 750
-                       : k->result == DDNS_BADPASSWORD ? WRONG_PASSWORD_MS
+                       : k->result == DDNS_BADPASSWORD ? HANDSHAKE_WRONG_PASSWORD_MS
                                                        : PAUSE_MS;
 
     k->until = instant_add_ms(now, ms);

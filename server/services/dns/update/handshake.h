@@ -9,6 +9,10 @@
  */
 struct handshake;
 
+/* The pause after a wrong password. A domain locks an account after a few of them, and by default
+ * counts anew only after half an hour without any. */
+constexpr int HANDSHAKE_WRONG_PASSWORD_MS = 60 * 60 * 1000;
+
 /* Copies its arguments. Writes to the eventfd @wake_fd when it is over, unless that is -1. Returns
  * nullptr if there is no memory or thread. */
 struct handshake *handshake_start(
